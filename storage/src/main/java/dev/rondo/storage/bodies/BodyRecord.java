@@ -36,6 +36,11 @@ public record BodyRecord(Key key, byte[] bytes, int bodyStart) {
     return CHECKSUM_BYTES + 2 + Varint.sizeOf(key.bytes().length) + key.bytes().length;
   }
 
+  /** The length of a key's logged body without compression. */
+  public static int plainBytes(Key key, Body body) {
+    return body.recordBytes() - headerBytes(key) + body.savedBytes();
+  }
+
   /** Writes a record to the beginning of an array. */
   static void encode(Key key, Entry entry, byte[] into) {
     ByteCursor out = begin(key, into);

@@ -77,7 +77,7 @@ public final class Dictionaries implements Decompressor, AutoCloseable {
 
   private byte @Nullable [] compress(Key key, int length, Supplier<ByteCursor> plain) {
     Current used = current;
-    int kind = AttemptFilter.kindOf(key, length);
+    int kind = ValueKind.of(key, length);
     if (used == null || length > CompressedBody.MAX_PLAIN_BYTES || !used.attempts().admits(kind)) {
       return null;
     }

@@ -57,6 +57,13 @@ public final class DictionaryTrainer {
     return trainedShare < untrainedShare ? trained : untrained;
   }
 
+  /** Whether some of a few plain bodies shrink with the others as their dictionary. */
+  public static boolean areCompressible(List<byte[]> bodies) {
+    int half = bodies.size() / 2;
+    byte[] untrained = concatenate(bodies.subList(0, half));
+    return storedShare(untrained, bodies.subList(half, bodies.size())) <= MIN_IMPROVEMENT;
+  }
+
   private static byte[] concatenate(List<byte[]> samples) {
     ByteCursor into = ByteCursor.allocate(DICTIONARY_BYTES);
     samples.forEach(sample -> into.put(sample, 0, Math.min(sample.length, into.remaining())));

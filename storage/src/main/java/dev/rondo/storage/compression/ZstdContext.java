@@ -17,17 +17,16 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The working memory of zstd for one call at a time. The process has a few, which all threads
- * share. All fields of one are guarded by its lock.
+ * The working memory of zstd for one call at a time. The process has two for each CPU, which all
+ * threads share. All fields of one are guarded by its lock.
  *
  * <p>Bytes pass through direct buffers. With arrays, each call would block the garbage collector,
  * and on a nearly full heap that can fail the allocations of other threads.
  */
 final class ZstdContext {
-  private static final int MAX_CONTEXTS = 16;
 
-  private static final int CONTEXTS =
-      Math.min(MAX_CONTEXTS, 2 * Runtime.getRuntime().availableProcessors());
+  /** Threads beyond this number wait only if those that hold a context have been preempted. */
+  private static final int CONTEXTS = 2 * Runtime.getRuntime().availableProcessors();
 
   /** Complete before the first dictionary exists, and constant from then on. */
   private static final List<ZstdContext> ALL = new ArrayList<>();

@@ -205,8 +205,10 @@ public final class DictionaryLearner implements Compression {
     double stored = 0;
     double saved = 0;
     for (RecentBodies.Write write : bodies.recent().since(writesAtAttempt)) {
-      stored += write.body().recordBytes() - BodyRecord.headerBytes(write.key());
-      saved += write.body().savedBytes();
+      if (!sampler.isIncompressible(write.key(), write.body())) {
+        stored += write.body().recordBytes() - BodyRecord.headerBytes(write.key());
+        saved += write.body().savedBytes();
+      }
     }
     double usualShare = dictionaries.expectedShare();
     double share = stored / (stored + saved);

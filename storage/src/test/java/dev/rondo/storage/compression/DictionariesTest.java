@@ -16,6 +16,7 @@ import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -145,6 +146,28 @@ class DictionariesTest {
           .isFalse();
       assertThat(dictionaries.learn(() -> sample(i -> value(i + 100)), true)).isFalse();
       assertThat(dictionaries.count()).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void servesMoreThreadsThanThereAreContexts() {
+    try (Dictionaries dictionaries = learned()) {
+      IntFunction<Runnable> client =
+          first ->
+              () -> {
+                for (int i = first; i < first + 100; i++) {
+                  byte[] stored = Objects.requireNonNull(dictionaries.recompress(KEY, value(i)));
+                  assertThat(stored).hasSizeLessThan(200);
+                  assertThat(dictionaries.plain(stored)).isEqualTo(value(i));
+                }
+              };
+      IntStream.range(0, 32 + 2 * Runtime.getRuntime().availableProcessors())
+          .mapToObj(
+              i ->
+                  CompletableFuture.runAsync(
+                      client.apply(100 * i), task -> new Thread(task).start()))
+          .toList()
+          .forEach(CompletableFuture::join);
     }
   }
 

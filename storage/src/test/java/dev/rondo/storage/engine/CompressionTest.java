@@ -185,6 +185,29 @@ class CompressionTest {
   }
 
   @Test
+  void incompressiblePagesDoNotKeepSessionsFromBeingCompressed() {
+    store.compressing();
+    writeWithPages("first:");
+    tickUntil(() -> stats().currentDictionary() == 1);
+    writeWithPages("later:");
+    assertThat(body("later:7:0").recordBytes()).isLessThan(250);
+    assertWhole();
+  }
+
+  /** Writes three pages of 8 KB with each session. */
+  private void writeWithPages(String prefix) {
+    synchronized (parts().learner) {
+      for (int i = 0; i < SESSIONS; i++) {
+        write(prefix + i + ":", 0, 1);
+        for (int page = 3 * i; page < 3 * i + 3; page++) {
+          byte[] noise = SimilarValues.noise(page, 8 << 10);
+          store.mutate(key("page:" + page), store.setting(noise, Entry.NO_EXPIRY));
+        }
+      }
+    }
+  }
+
+  @Test
   void aDictionaryIsReplacedAtTheEndOfItsLifetimeAndDeletedWithItsLastRow() {
     learn();
     store.clock.advance(3_600_000);
