@@ -27,6 +27,9 @@ abstract class LibraryBenchmark extends Benchmark {
   @Option(names = "--warm-up", description = "Seconds of load on Rondo before the first one.")
   int warmUp = 90;
 
+  @Option(names = "--against", description = "Also measures nodes of these jars, in turns.")
+  String against;
+
   record Variant(String title, String arguments) {}
 
   private record Outcome(double throughput, double errors, double cpuMicros) {}
@@ -40,19 +43,26 @@ abstract class LibraryBenchmark extends Benchmark {
     Process library = startLibrary(testbed);
     Servers redis = testbed.redis(nodes == 1 ? 0 : 2);
     Servers rondo = testbed.rondo(nodes);
+    List<Servers> builds =
+        against == null ? List.of(rondo) : List.of(rondo, testbed.otherRondo(nodes, against));
+    List<Servers> sides = Stream.concat(Stream.of(redis), builds.stream()).toList();
     Table table =
         new Table(
             "per second | Redis | Rondo | relative to Redis | CPU time without the JIT"
                 + " compiler, relative to Redis | errors, Redis / Rondo");
-    for (Variant variant : variants()) {
-      progress(
-          "warming up: "
-              + measure(library, variant, rondo, Math.max(1, warmUp / variants().size())));
+    Table ofBuilds =
+        new Table(
+            "per second | the other build | Rondo relative to it | CPU time without the JIT"
+                + " compiler, relative to it | its errors");
+    for (Servers build : builds) {
+      for (Variant variant : variants()) {
+        Outcome outcome = measure(library, variant, build, Math.max(1, warmUp / variants().size()));
+        progress("warming up " + build + ": " + outcome);
+      }
     }
     for (Variant variant : variants()) {
       Rounds<Servers, Outcome> runs =
-          Rounds.inTurns(
-              rounds, List.of(redis, rondo), side -> measure(library, variant, side, seconds));
+          Rounds.inTurns(rounds, sides, side -> measure(library, variant, side, seconds));
       table.row(
           variant.title,
           runs.of(redis, Outcome::throughput).text(0),
@@ -60,8 +70,19 @@ abstract class LibraryBenchmark extends Benchmark {
           runs.ratio(rondo, redis, Outcome::throughput).text(2),
           runs.ratio(rondo, redis, Outcome::cpuMicros).text(2),
           runs.of(redis, Outcome::errors).sum() + " / " + runs.of(rondo, Outcome::errors).sum());
+      for (Servers other : builds.subList(1, builds.size())) {
+        ofBuilds.row(
+            variant.title,
+            runs.of(other, Outcome::throughput).text(0),
+            runs.ratio(rondo, other, Outcome::throughput).text(2),
+            runs.ratio(rondo, other, Outcome::cpuMicros).text(2),
+            runs.of(other, Outcome::errors).sum());
+      }
     }
     print(table);
+    if (against != null) {
+      print(ofBuilds);
+    }
   }
 
   private static Outcome measure(Process library, Variant variant, Servers side, int seconds)

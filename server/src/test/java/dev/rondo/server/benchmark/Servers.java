@@ -182,18 +182,21 @@ record Servers(
     }
   }
 
-  Result measure(Workload workload, int rate, double seconds) throws IOException {
-    return measure(workload, CLIENTS, rate, seconds);
-  }
-
   /** A rate of 0 is a closed loop. */
-  Result measure(Workload workload, int connections, int rate, double seconds) throws IOException {
+  Result measure(Workload workload, int rate, double seconds) throws IOException {
     Duration duration = Duration.ofMillis(Math.round(1000 * seconds));
-    return measure(workload, Bench.Load.of(CLIENTS, connections, rate, duration));
+    return measure(workload, Bench.Load.of(CLIENTS, CLIENTS, rate, duration));
   }
 
-  @SuppressWarnings("try") // the subscribers only need to exist
   Result measure(Workload workload, Bench.Load load) throws IOException {
+    return measure(workload, load, false);
+  }
+
+  /**
+   * @param waits whether {@code WAIT 1} follows each write
+   */
+  @SuppressWarnings("try") // the subscribers only need to exist
+  Result measure(Workload workload, Bench.Load load, boolean waits) throws IOException {
     try (Routes routes = routes(load.clients());
         NettyConnectionLoop loop = new NettyConnectionLoop();
         SessionEvents events = new SessionEvents(workload, entries, Benchmark::progress)) {
@@ -215,7 +218,9 @@ record Servers(
             }
           };
       CpuTime before = cpu();
-      BenchReport report = new Bench(loop, routes, workload, load).measure(interval -> {}, period);
+      BenchReport report =
+          new Bench(waits ? new WaitingLoop(loop) : loop, routes, workload, load)
+              .measure(interval -> {}, period);
       return new Result(report, period.endedNanos - period.beganNanos, before, period.after);
     }
   }

@@ -148,6 +148,18 @@ final class Testbed implements AutoCloseable {
     return cluster.through("Rondo", Servers.addresses((int) port, 1));
   }
 
+  /** As {@link #rondo(int)}, from the jars of another build. */
+  Servers otherRondo(int nodes, String otherJars) throws Exception {
+    String own = jars;
+    jars = otherJars;
+    try {
+      Servers other = rondo(nodes);
+      return other.through("the other build", other.entries());
+    } finally {
+      jars = own;
+    }
+  }
+
   /** Runs a command of scripts/cluster. */
   void control(Servers cluster, Object... command) throws Exception {
     run(ROOT.resolve("scripts/cluster"), List.of(command), "--dir", cluster.directory());

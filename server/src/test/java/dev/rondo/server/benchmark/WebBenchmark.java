@@ -1,7 +1,10 @@
 package dev.rondo.server.benchmark;
 
+import dev.rondo.server.tools.bench.Bench;
 import dev.rondo.server.tools.bench.Workload;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +22,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "web",
     description = {
-      "The web requests of rondo bench on Rondo and on Redis, in about 12 minutes.",
-      "Redis has two replicas if Rondo has several nodes. CPU time and latency are"
+      "The web requests of rondo bench on Rondo and on Redis, in about 15 minutes.",
+      "If Rondo has several nodes, Redis has two replicas, and is also measured with WAIT 1"
+          + " after each write. CPU time and latency are"
           + " measured at a fixed rate, and the highest throughput with 48 requests in flight."
     })
 final class WebBenchmark extends Benchmark {
@@ -46,6 +50,9 @@ final class WebBenchmark extends Benchmark {
   @Option(names = "--warm-up", description = "Seconds of load on Rondo before the first round.")
   int warmUp = 180;
 
+  @Option(names = "--against", description = "Also measures nodes of these jars, in turns.")
+  String against;
+
   @Parameters(paramLabel = "WORKLOAD[/CONNECTIONS][@RATE]", description = "The rows of the tables.")
   List<String> names =
       List.of(
@@ -66,46 +73,82 @@ final class WebBenchmark extends Benchmark {
 
   private record Case(String name, Workload.Mix mix, int connections, int rate) {}
 
-  private record Side(Case test, Servers servers, Workload workload) {
+  /**
+   * @param waits whether {@code WAIT 1} follows each write
+   */
+  private record Side(Case test, Servers servers, Workload workload, boolean waits) {
     Result measure(boolean isClosedLoop, double seconds) throws IOException {
-      return servers.measure(workload, test.connections, isClosedLoop ? 0 : test.rate, seconds);
+      Duration duration = Duration.ofMillis(Math.round(1000 * seconds));
+      int rate = isClosedLoop ? 0 : test.rate;
+      return servers.measure(
+          workload, Bench.Load.of(Servers.CLIENTS, test.connections, rate, duration), waits);
+    }
+
+    Side waiting() {
+      return new Side(test, servers, workload, true);
+    }
+
+    String name() {
+      return servers + (waits ? " with WAIT" : "");
     }
 
     @Override
     public String toString() {
-      return test.name + " on " + servers;
+      return test.name + " on " + name();
     }
   }
 
-  private record Pair(Side redis, Side rondo) {}
+  private record Pair(Side peer, Side rondo) {}
 
   @Override
   void run(Testbed testbed) throws Exception {
     List<Case> cases = names.stream().distinct().map(this::parse).toList();
     List<Side> redis = fill(testbed.redis(nodes == 1 ? 0 : 2), cases);
     List<Side> rondo = fill(testbed.rondo(nodes), cases);
-    progress("warming up");
-    // A light and a full load take different branches, for which Java compiles again.
-    for (int pass = 0; pass < 4; pass++) {
-      for (Side side : rondo) {
-        side.measure(pass % 2 == 0, warmUp / 4.0 / cases.size());
-      }
+    List<List<Side>> peers = new ArrayList<>(List.of(redis));
+    if (nodes > 1) {
+      peers.add(redis.stream().map(Side::waiting).toList());
     }
-    List<Pair> pairs =
-        IntStream.range(0, cases.size())
-            .mapToObj(i -> new Pair(redis.get(i), rondo.get(i)))
-            .toList();
-    List<Side> sides = pairs.stream().flatMap(pair -> Stream.of(pair.redis, pair.rondo)).toList();
+    if (against != null) {
+      peers.add(warmUp(fill(testbed.otherRondo(nodes, against), cases)));
+    }
+    warmUp(rondo);
+    List<Side> sides = new ArrayList<>();
+    for (int i = 0; i < cases.size(); i++) {
+      for (List<Side> peer : peers) {
+        sides.add(peer.get(i));
+      }
+      sides.add(rondo.get(i));
+    }
     Rounds<Side, Result> fixed =
         Rounds.inTurns(rounds, sides, side -> side.measure(false, seconds));
     Rounds<Side, Result> full =
         Rounds.inTurns(rounds, sides, side -> side.measure(true, seconds / 2.0));
-    print(table(pairs, fixed, full));
-    print(
-        "Cells with a slash have Redis / Rondo. Failed requests: %d / %d."
-            .formatted(
-                failures(fixed, redis) + failures(full, redis),
-                failures(fixed, rondo) + failures(full, rondo)));
+    for (List<Side> peer : peers) {
+      List<Pair> pairs =
+          IntStream.range(0, cases.size())
+              .mapToObj(i -> new Pair(peer.get(i), rondo.get(i)))
+              .toList();
+      String name = peer.get(0).name();
+      print(table(name, pairs, fixed, full));
+      print(
+          "Cells with a slash have %s / Rondo. Failed requests: %d / %d."
+              .formatted(
+                  name,
+                  failures(fixed, peer) + failures(full, peer),
+                  failures(fixed, rondo) + failures(full, rondo)));
+    }
+  }
+
+  /** A light and a full load take different branches, for which Java compiles again. */
+  private List<Side> warmUp(List<Side> sides) throws IOException {
+    progress("warming up " + sides.get(0).name());
+    for (int pass = 0; pass < 4; pass++) {
+      for (Side side : sides) {
+        side.measure(pass % 2 == 0, warmUp / 4.0 / sides.size());
+      }
+    }
+    return sides;
   }
 
   private Case parse(String name) {
@@ -145,25 +188,29 @@ final class WebBenchmark extends Benchmark {
     for (Workload workload : workloads.values()) {
       servers.fill(workload);
     }
-    return cases.stream().map(test -> new Side(test, servers, workloads.get(test.mix))).toList();
+    return cases.stream()
+        .map(test -> new Side(test, servers, workloads.get(test.mix), false))
+        .toList();
   }
 
   private static Table table(
-      List<Pair> pairs, Rounds<Side, Result> fixed, Rounds<Side, Result> full) {
+      String peer, List<Pair> pairs, Rounds<Side, Result> fixed, Rounds<Side, Result> full) {
     Table table =
         new Table(
-            "workload | highest throughput per second | relative to Redis",
-            "fixed rate | CPU time per request, µs | relative to Redis | with the JIT compiler",
+            "workload | highest throughput per second | relative to " + peer,
+            "fixed rate | CPU time per request, µs | relative to "
+                + peer
+                + " | with the JIT compiler",
             "p50, ms | p99, ms");
     for (Pair pair : pairs) {
       table.row(
           "`" + pair.rondo.test.name + "`",
           medians(full, pair, Result::throughput, 0),
-          full.ratio(pair.rondo, pair.redis, Result::throughput).text(2),
+          full.ratio(pair.rondo, pair.peer, Result::throughput).text(2),
           Sample.number(pair.rondo.test.rate, 0),
           medians(fixed, pair, Result::cpuWithoutCompiler, 0),
-          fixed.ratio(pair.rondo, pair.redis, Result::cpuWithoutCompiler).text(1),
-          Sample.number(fixed.ratio(pair.rondo, pair.redis, Result::cpu).median(), 1),
+          fixed.ratio(pair.rondo, pair.peer, Result::cpuWithoutCompiler).text(2),
+          Sample.number(fixed.ratio(pair.rondo, pair.peer, Result::cpu).median(), 1),
           medians(fixed, pair, Result::p50, 1),
           medians(fixed, pair, Result::p99, 0));
     }
@@ -179,7 +226,7 @@ final class WebBenchmark extends Benchmark {
 
   private static String medians(
       Rounds<Side, Result> runs, Pair pair, ToDoubleFunction<Result> figure, int decimals) {
-    return Stream.of(pair.redis, pair.rondo)
+    return Stream.of(pair.peer, pair.rondo)
         .map(side -> Sample.number(runs.of(side, figure).median(), decimals))
         .collect(Collectors.joining(" / "));
   }
@@ -191,7 +238,7 @@ final class WebBenchmark extends Benchmark {
   private static String mean(
       Rounds<Side, Result> runs, List<Pair> pairs, ToDoubleFunction<Result> figure) {
     List<Double> ratios =
-        pairs.stream().map(pair -> runs.ratio(pair.rondo, pair.redis, figure).median()).toList();
+        pairs.stream().map(pair -> runs.ratio(pair.rondo, pair.peer, figure).median()).toList();
     return Sample.number(new Sample(ratios).geometricMean(), 2);
   }
 }
