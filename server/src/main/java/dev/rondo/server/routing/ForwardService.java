@@ -33,7 +33,6 @@ import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.transactions.QueuedTransaction;
 import dev.rondo.server.command.transactions.QueuedTransaction.Queued;
 import dev.rondo.server.command.transactions.QueuedTransaction.Replies;
-import dev.rondo.server.config.consistency.ConsistencyChoice;
 import dev.rondo.server.routing.peer.Arrival;
 import dev.rondo.server.routing.peer.ForwardCodec;
 import dev.rondo.server.routing.peer.ForwardReplyCodec;
@@ -290,7 +289,7 @@ public final class ForwardService implements ForwardHandler {
       ReplyTarget target,
       Completion<byte[]> done) {
     RequestOutcome verdict =
-        dispatcher.dispatch(session, command, ConsistencyChoice.of(caller.consistency()), target);
+        dispatcher.runForwarded(session, command, caller.consistency(), target);
     if (verdict == RequestOutcome.HELD_BACK) {
       if (command.spec().takesTurn()) {
         session.reserveTurn(); // the client's next write may not be held back
@@ -460,7 +459,7 @@ public final class ForwardService implements ForwardHandler {
   private Session session(Arrival at, Caller caller) {
     checks.checkDatabase(caller.database());
     Session session =
-        new Session(
+        Session.ofRequest(
             NO_CLIENT_ID,
             new ForwardedConnection(caller.clientAddress()),
             at.millis(),

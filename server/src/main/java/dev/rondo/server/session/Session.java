@@ -26,26 +26,41 @@ public final class Session {
     SKIP_THIS
   }
 
+  /** The parts that only commands of the client's own connection usually need. */
+  private static final class Parts {
+    final ClientActivity activity;
+    final Multi multi;
+    final ChosenLevels levels = new ChosenLevels();
+    final OwnCommits ownCommits = new OwnCommits();
+    final OwnSubscriptions subscriptions = new OwnSubscriptions();
+    volatile String libraryName = "";
+    volatile String libraryVersion = "";
+    volatile Handoff handoff = Handoff.OFF;
+
+    Parts(ClientConnection connection, long createdMillis) {
+      activity = new ClientActivity(createdMillis);
+      multi = new Multi(connection);
+    }
+  }
+
   private final long id;
   private final ClientConnection connection;
-  private final ClientActivity activity;
+  private final long createdMillis;
   private final Stopwatch stopwatch = new Stopwatch();
   private final Access access;
-  private final Multi multi;
-  private final ChosenLevels levels = new ChosenLevels();
   private final Caching caching = new Caching(this);
-  private final OwnCommits ownCommits = new OwnCommits();
+
+  /** Null until its first use in a session {@linkplain #ofRequest of one request}. */
+  private @Nullable Parts parts;
+
   private volatile @Nullable SlotMapEvidence slotMap;
 
   private volatile int database;
   private volatile RespVersion respVersion = RespVersion.RESP2;
 
   private volatile String name = "";
-  private volatile String libraryName = "";
-  private volatile String libraryVersion = "";
 
   private volatile boolean monitor;
-  private volatile Handoff handoff = Handoff.OFF;
   private volatile boolean noEvict;
   private volatile boolean noTouch;
   private volatile boolean closing;
@@ -56,7 +71,6 @@ public final class Session {
   private boolean wantsDebugger;
   private boolean isScript;
 
-  private final OwnSubscriptions subscriptions = new OwnSubscriptions();
   private LastWrite lastWrite = LastWrite.NONE;
 
   private @Nullable RetryGuard retryGuard;
@@ -69,11 +83,31 @@ public final class Session {
    * @param account the client's user until it logs in
    */
   public Session(long id, ClientConnection connection, long nowMillis, Account account) {
+    this(id, connection, nowMillis, new Access(account));
+    parts = new Parts(connection, nowMillis);
+  }
+
+  private Session(long id, ClientConnection connection, long nowMillis, Access access) {
     this.id = id;
     this.connection = connection;
-    this.activity = new ClientActivity(nowMillis);
-    this.access = new Access(account);
-    this.multi = new Multi(connection);
+    this.createdMillis = nowMillis;
+    this.access = access;
+  }
+
+  /**
+   * The session of one forwarded request, or of one script. It creates most of its parts on first
+   * use, so only one thread at a time may use it.
+   */
+  public static Session ofRequest(
+      long id, ClientConnection connection, long nowMillis, Account account) {
+    return new Session(id, connection, nowMillis, new Access(account));
+  }
+
+  private Parts parts() {
+    if (parts == null) {
+      parts = new Parts(connection, createdMillis);
+    }
+    return parts;
   }
 
   public long id() {
@@ -85,7 +119,7 @@ public final class Session {
   }
 
   public ClientActivity activity() {
-    return activity;
+    return parts().activity;
   }
 
   public Stopwatch stopwatch() {
@@ -97,11 +131,11 @@ public final class Session {
   }
 
   public Multi multi() {
-    return multi;
+    return parts().multi;
   }
 
   public ChosenLevels levels() {
-    return levels;
+    return parts().levels;
   }
 
   public Caching caching() {
@@ -109,7 +143,7 @@ public final class Session {
   }
 
   public OwnCommits ownCommits() {
-    return ownCommits;
+    return parts().ownCommits;
   }
 
   /** May be called on any thread. */
@@ -152,19 +186,19 @@ public final class Session {
   }
 
   public String libraryName() {
-    return libraryName;
+    return parts().libraryName;
   }
 
   public void libraryName(String value) {
-    libraryName = value;
+    parts().libraryName = value;
   }
 
   public String libraryVersion() {
-    return libraryVersion;
+    return parts().libraryVersion;
   }
 
   public void libraryVersion(String value) {
-    libraryVersion = value;
+    parts().libraryVersion = value;
   }
 
   public boolean monitor() {
@@ -176,11 +210,11 @@ public final class Session {
   }
 
   public Handoff handoff() {
-    return handoff;
+    return parts().handoff;
   }
 
   public void handoff(Handoff wanted) {
-    handoff = wanted;
+    parts().handoff = wanted;
   }
 
   public boolean noEvict() {
@@ -305,12 +339,12 @@ public final class Session {
 
   /** What the client is subscribed to; changed by {@link Subscriptions} alone. */
   public OwnSubscriptions subscriptions() {
-    return subscriptions;
+    return parts().subscriptions;
   }
 
   /** Whether the client is in RESP2's subscriber mode, which allows only a few commands. */
   public boolean isSubscriber() {
-    return subscriptions.any() && respVersion == RespVersion.RESP2;
+    return parts().subscriptions.any() && respVersion == RespVersion.RESP2;
   }
 
   /** Whether the client asked for scripts to be run in a debugger, which Rondo does not have. */
@@ -334,9 +368,9 @@ public final class Session {
 
   /** RESET: restores the initial state, except for the id, addresses and counters. */
   public void reset() {
-    handoff = Handoff.OFF;
+    parts().handoff = Handoff.OFF;
     wantsDebugger = false;
-    multi.reset();
+    parts().multi.reset();
     database(0);
     respVersion(RespVersion.RESP2);
     access.reset();
@@ -345,6 +379,6 @@ public final class Session {
     noEvict(false);
     noTouch(false);
     replyMode(ReplyMode.ON);
-    levels.reset();
+    parts().levels.reset();
   }
 }

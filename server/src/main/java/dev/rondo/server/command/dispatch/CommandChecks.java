@@ -104,10 +104,7 @@ public final class CommandChecks {
     if (session.multi().transaction() != null && spec.is(NO_MULTI)) {
       return "ERR Command not allowed inside a transaction";
     }
-    Denial denial =
-        session.access().isCheckedElsewhere()
-            ? null
-            : AccessControl.denial(session.access().account(), command);
+    Denial denial = AccessControl.denial(session.access().account(), command);
     if (denial != null) {
       access.refused(
           session,
@@ -149,21 +146,34 @@ public final class CommandChecks {
       return true;
     }
     TransactionState transaction = session.multi().transaction();
-    if (dataLimit.isSet()
-        && transaction == null
-        && spec.is(DENYOOM)
-        && dataLimit.holdsBack(session.database())) {
-      return true;
+    return (transaction == null && waitsForRoom(session, command)) || isPaused(session, command);
+  }
+
+  /** The error for a command that another node has forwarded; null if it may run. */
+  @Nullable String refusalOfForwarded(Session session, Command command) {
+    if (!command.hasArity()) {
+      return CommandException.wrongArity(command.spec().name()).reply();
     }
-    if (session.access().isCheckedElsewhere() && !spec.is(FOR_DOCTOR)) {
-      return false; // CLIENT PAUSE is for this node's clients; those of others would time out
-    }
+    return minReplicas.refuses(command, session.database()) ? MinReplicas.REFUSAL : null;
+  }
+
+  /** CLIENT PAUSE is for this node's clients and the doctor; other commands would time out. */
+  boolean holdsBackForwarded(Session session, Command command) {
+    return waitsForRoom(session, command) || (command.is(FOR_DOCTOR) && isPaused(session, command));
+  }
+
+  private boolean waitsForRoom(Session session, Command command) {
+    return dataLimit.isSet() && command.is(DENYOOM) && dataLimit.holdsBack(session.database());
+  }
+
+  private boolean isPaused(Session session, Command command) {
+    TransactionState transaction = session.multi().transaction();
     return switch (pause.mode()) {
       case NONE -> false;
       case ALL -> !session.monitor();
       case WRITE ->
           command.mayWrite()
-              || (spec.is(ENDS_TRANSACTION) && transaction != null && transaction.writes());
+              || (command.is(ENDS_TRANSACTION) && transaction != null && transaction.writes());
     };
   }
 }

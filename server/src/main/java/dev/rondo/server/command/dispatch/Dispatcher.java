@@ -179,6 +179,30 @@ public final class Dispatcher implements CommandContext {
     return RequestOutcome.ACCEPTED;
   }
 
+  /**
+   * Runs a command that another node has checked and forwarded. Only the checks that depend on this
+   * node's state are repeated.
+   *
+   * @param chosen the levels that the other node has resolved
+   */
+  public RequestOutcome runForwarded(
+      Session session, Command command, Consistency chosen, ReplyTarget target) {
+    String refusal = checks.refusalOfForwarded(session, command);
+    if (refusal != null) {
+      refuse(command, new CommandException(refusal), target);
+    } else if (checks.holdsBackForwarded(session, command)) {
+      return RequestOutcome.HELD_BACK;
+    } else {
+      ConsistencyPolicy now = policy.get();
+      Consistency levels =
+          now.hasSerialKeys()
+              ? now.withSerialKeys(chosen, command.keys(session.database()))
+              : chosen;
+      runHere(command, session, levels, target);
+    }
+    return RequestOutcome.ACCEPTED;
+  }
+
   /** Later commands rely on the state of their connection, and operators need their commands. */
   private static boolean mayBeShed(CommandSpec spec) {
     return spec.is(ENDS_TRANSACTION)

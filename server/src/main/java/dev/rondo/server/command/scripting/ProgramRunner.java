@@ -202,7 +202,7 @@ final class ProgramRunner {
   private static Session session(Invocation call, long nowMillis) {
     Session client = call.session();
     Session session =
-        new Session(client.id(), client.connection(), nowMillis, client.access().account());
+        Session.ofRequest(client.id(), client.connection(), nowMillis, client.access().account());
     session.access().logIn(client.access().account());
     session.database(client.database());
     session.name(client.name());

@@ -195,7 +195,7 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
     if (!rights.mayFlush() && spec.flushes()) {
       throw aborted(spec, "ERR " + ErrorReplies.cannotFlush(spec));
     }
-    if (rights.inCluster()) {
+    if (rights.inCluster() && call.context().consistencyPolicy().hasSerialKeys()) {
       checkLevels(command);
     }
   }

@@ -125,6 +125,11 @@ public final class ConsistencyPolicy {
     return chosen;
   }
 
+  /** Whether a pattern demands SERIAL for some keys. */
+  public boolean hasSerialKeys() {
+    return hasSerialKeys;
+  }
+
   /** The levels of a request that also uses these keys: SERIAL where their patterns demand it. */
   public Consistency withSerialKeys(Consistency levels, Collection<Key> keys) {
     Consistency needed = levels;
