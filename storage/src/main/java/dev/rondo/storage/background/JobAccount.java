@@ -135,6 +135,11 @@ public final class JobAccount {
     return new JobSteps.Charged(this, threads, isUrgent);
   }
 
+  /** Reads of this job; the CPU time of other threads is charged for them. */
+  public ParallelReads reads() {
+    return new ParallelReads(threads, this);
+  }
+
   private double minimumCpus() {
     double minimums = job.fallsBehind ? 1 + (double) shortNanos / AGEING_NANOS : job.least;
     return MINIMUM_SHARE * allCpus * Math.min(MAX_MINIMUMS, minimums);

@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,12 +41,19 @@ public final class BodyLog implements AutoCloseable {
 
   private static final int SCRATCH_BYTES = 32 << 10;
 
+  /** Many times the longest record. */
+  private static final int PART_BYTES = 256 << 10;
+
   /** Records are encoded outside the lock of the tail. */
   private static final ThreadLocal<byte[]> SCRATCH =
       ThreadLocal.withInitial(() -> new byte[SCRATCH_BYTES]);
 
   /** A file that does not change any more. */
-  public record Segment(long start, long bytes) {}
+  public record Segment(long start, long bytes) {
+    public boolean contains(long position) {
+      return position >= start && position < start + bytes;
+    }
+  }
 
   /** A file of this process that is not known to be on the disk whole. */
   private static final class OpenFile {
@@ -91,7 +98,8 @@ public final class BodyLog implements AutoCloseable {
   @GuardedBy("forcing")
   private final Set<Long> confirmed = new HashSet<>();
 
-  private final LongAdder releasedBytes = new LongAdder();
+  private final BodyGarbage garbage;
+  private final AtomicLong diskBytes = new AtomicLong();
 
   /** Held while files are deleted or copied. */
   private final Object deleting = new Object();
@@ -114,6 +122,8 @@ public final class BodyLog implements AutoCloseable {
     Map.Entry<Long, Long> last = lengths.lastEntry();
     this.tail = new Tail(last == null ? Body.NO_ID + 1 : last.getKey() + last.getValue());
     this.dictionaries = new Dictionaries(files.dictionaries());
+    this.garbage = new BodyGarbage(lengths);
+    lengths.values().forEach(diskBytes::addAndGet);
   }
 
   public Dictionaries dictionaries() {
@@ -122,6 +132,10 @@ public final class BodyLog implements AutoCloseable {
 
   public BodyUsage usage() {
     return usage;
+  }
+
+  public BodyGarbage garbage() {
+    return garbage;
   }
 
   public RecentBodies recent() {
@@ -201,6 +215,17 @@ public final class BodyLog implements AutoCloseable {
       }
     }
     return 0;
+  }
+
+  /**
+   * Passes the next records of one file to a reader, each with its position.
+   *
+   * @param offset where a record begins
+   * @return their length; 0 if that record is damaged or torn, or the file was deleted
+   */
+  public int readPart(Segment file, long offset, ObjLongConsumer<BodyRecord> reader) {
+    int length = (int) Math.min(PART_BYTES, file.bytes() - offset);
+    return readRecords(file.start(), offset, length, Long.MAX_VALUE, reader).bytes();
   }
 
   /** The length of the records that a reader got, and whether it could have got more. */
@@ -312,6 +337,7 @@ public final class BodyLog implements AutoCloseable {
       throw e;
     }
     open.bytes += chunk.length;
+    diskBytes.addAndGet(chunk.length);
     lengths.put(open.start, open.bytes);
   }
 
@@ -402,19 +428,18 @@ public final class BodyLog implements AutoCloseable {
   /** A row has lost a body, which may be one in the table. */
   public void release(@Nullable Body body) {
     if (body != null && body.isLogged()) {
-      releasedBytes.add(body.recordBytes());
       usage.remove(body);
     }
   }
 
-  /** The length of all bodies that were released since the start. */
-  public long releasedBytes() {
-    return releasedBytes.sum();
+  /** Whether a file was not deleted yet. */
+  public boolean has(Segment file) {
+    return lengths.containsKey(file.start());
   }
 
   /** The length of all files. */
   public long diskBytes() {
-    return lengths.values().stream().mapToLong(Long::longValue).sum();
+    return diskBytes.get();
   }
 
   /** Ends the current file, and returns all files with bodies, the oldest first. */
@@ -433,7 +458,8 @@ public final class BodyLog implements AutoCloseable {
     synchronized (deleting) {
       try {
         files.delete(segment.start());
-        lengths.remove(segment.start());
+        diskBytes.addAndGet(-Objects.requireNonNullElse(lengths.remove(segment.start()), 0L));
+        garbage.forget(segment.start());
       } catch (IOException e) {
         throw StoreException.io("cannot delete a file of the body log: " + e.getMessage(), e);
       }

@@ -206,6 +206,13 @@ public final class RowChange implements BatchOperation {
     return body != null && body.id() != Body.NO_ID && kind != Kind.HEAD;
   }
 
+  /** The body of the body log that the row loses by this change; null for none. */
+  public @Nullable Body lostBody() {
+    Body old = before.body();
+    Body body = after.body();
+    return old != null && old.isLogged() && (body == null || !body.isAt(old.id())) ? old : null;
+  }
+
   /** The row becomes an entry whose tree was built as a draft. */
   public static RowChange attach(Key physical, StoredRow before, Entry entry) {
     return new RowChange(physical, before, indexed(before, entry, null), Kind.ATTACH, null, null);

@@ -21,6 +21,7 @@ import dev.rondo.storage.counts.MerkleLeaves;
 import dev.rondo.storage.counts.RowCounts;
 import dev.rondo.storage.counts.SettledSlots;
 import dev.rondo.storage.counts.SlotCounts;
+import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.expiry.ExpiryHorizon;
 import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.expiry.ExpirySweeper;
@@ -53,10 +54,12 @@ import dev.rondo.storage.table.TableRows;
 import dev.rondo.storage.table.UnreadableRows;
 import dev.rondo.storage.threads.StoreThreads;
 import dev.rondo.storage.writebehind.BodyCollector;
+import dev.rondo.storage.writebehind.BodyEvacuator;
 import dev.rondo.storage.writebehind.DatabasePurger;
 import dev.rondo.storage.writebehind.DictionaryLearner;
 import dev.rondo.storage.writebehind.GenerationWriter;
 import dev.rondo.storage.writebehind.GrowthThrottle;
+import dev.rondo.storage.writebehind.HeadCensus;
 import dev.rondo.storage.writebehind.LogReplay;
 import dev.rondo.storage.writebehind.SpaceReclaimer;
 import dev.rondo.storage.writebehind.TableBatch;
@@ -110,6 +113,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
   final ExpirySweeper sweeper;
   final DatabasePurger purger;
   final RetainedDatabases retained;
+  final BodyEvacuator evacuator;
   final BodyCollector collector;
   final SpaceReclaimer reclaimer;
   final DictionaryLearner learner;
@@ -190,8 +194,18 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
     tombstonePurger = new TombstonePurger(scans, lookup, publisher, locks, databases);
     sweeper =
         new ExpirySweeper(
-            memory, table, lookup, publisher, locks, databases, pages, commits, horizon, clock,
-            rules);
+            memory,
+            table,
+            lookup,
+            publisher,
+            locks,
+            databases,
+            pages,
+            commits,
+            horizon,
+            clock,
+            rules,
+            budget.of(BackgroundJob.SWEEPING).reads());
     purger =
         new DatabasePurger(
             writer,
@@ -209,19 +223,12 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
     retained =
         new RetainedDatabases(
             databases, locks, publisher, lookup, scans, pages, counts, guard, clock);
-    BodyMover mover = new BodyMover(bodies, memory, lookup, publisher, databases);
+    BodyMover mover = new BodyMover(bodies, lookup, publisher, databases);
+    HeadCensus census = new HeadCensus(writer, table, unreadable);
+    evacuator = new BodyEvacuator(bodies, mover, census, writer, commits);
     collector =
         new BodyCollector(
-            bodies,
-            writer,
-            table,
-            unreadable,
-            mover,
-            commits,
-            guard,
-            counts,
-            budget,
-            bodyFileBytes);
+            bodies, evacuator, census, writer, commits, guard, counts, budget, bodyFileBytes);
     reclaimer =
         new SpaceReclaimer(writer, table, bodies, collector, memory, commits, guard, counts);
     learner =
@@ -309,10 +316,20 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
   @Override
   public void written(OpenBatch.Taken batch, boolean forced) {
     batch.records().forEachOther(this::logged);
+    batch.operations().forEach(this::markGarbage);
     batch.counts().forEach(loggedCounts::set);
     lostWrites.logged(log.end());
     syncer.written(forced);
     writer.logged(batch);
+  }
+
+  private void markGarbage(BatchOperation committed) {
+    if (committed instanceof RowChange change) {
+      Body lost = change.lostBody();
+      if (lost != null) {
+        bodies.garbage().mark(change.key(), lost);
+      }
+    }
   }
 
   private void logged(BatchOperation operation) {
@@ -320,6 +337,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
       throttle.grown(change.key(), change.treeGrowthBytes());
     } else if (operation instanceof BatchOperation.RemoveEverything removal) {
       removal.logged();
+      bodies.garbage().setComplete(false);
     } else if (operation instanceof BatchOperation.OfMeta ofMeta) {
       meta.add(ofMeta);
       if (operation instanceof BatchOperation.MapDatabases mapped) {
@@ -342,6 +360,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
         }
       }
       bodies.discard();
+      bodies.garbage().setComplete(false); // the files may have bodies of the lost changes
       databases.use(loggedMap);
       loggedCounts.all().forEach(counts::set);
       slotCounts.begin(counts);
@@ -415,7 +434,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
   @Override
   public void close() {
     table.cancelCompaction();
-    collector.cancel();
+    evacuator.cancel();
     budget.close();
     threads.close();
     backpressure.fail(StoreException.closed());

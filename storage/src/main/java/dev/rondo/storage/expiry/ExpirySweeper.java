@@ -1,6 +1,7 @@
 package dev.rondo.storage.expiry;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.rondo.storage.background.ParallelReads;
 import dev.rondo.storage.change.PhysicalDatabases;
 import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.change.StripedLocks;
@@ -33,10 +34,11 @@ import org.slf4j.LoggerFactory;
  * Removes expired entries: first among the changed rows, from their own index in memory, then in
  * the table, by scanning the due part of its expiry index in batches.
  *
- * <p>Each row is checked again under its lock. An expired row is purged if the policy allows it,
- * and otherwise becomes a tombstone of the same version. A row with a later expiry is indexed
- * again. Expired fields of a hash, and an expired row with a write intent, are reported to the
- * listener. If the row is gone, its stale index row is removed.
+ * <p>The heads of a batch are read in parallel, and each row is checked again under its lock. An
+ * expired row is purged if the policy allows it, and otherwise becomes a tombstone of the same
+ * version. A row with a later expiry is indexed again. Expired fields of a hash, and an expired row
+ * with a write intent, are reported to the listener. If the row is gone, its stale index row is
+ * removed.
  *
  * <p>A step sweeps one batch from each index. The next scan resumes there, to skip RocksDB's
  * deletion markers of purged rows. Periodically it restarts from the beginning, so that no row is
@@ -52,6 +54,9 @@ public final class ExpirySweeper {
   private static final long LOOK_AHEAD_MILLIS = 1000;
 
   private static final long MIN_FIELDS_RETRY_MILLIS = 1000;
+
+  /** No stripe has this version. */
+  private static final long NO_VERSION = -1;
 
   private static final byte[] BEGINNING = new byte[0];
 
@@ -71,6 +76,7 @@ public final class ExpirySweeper {
   private final ExpiryHorizon horizon;
   private final InstantSource clock;
   private final ExpiryRules rules;
+  private final ParallelReads reads;
 
   private final LongAdder purgedRows = new LongAdder();
 
@@ -100,7 +106,8 @@ public final class ExpirySweeper {
       CommitQueue commits,
       ExpiryHorizon horizon,
       InstantSource clock,
-      ExpiryRules rules) {
+      ExpiryRules rules,
+      ParallelReads reads) {
     this.memory = memory;
     this.table = table;
     this.lookup = lookup;
@@ -112,6 +119,7 @@ public final class ExpirySweeper {
     this.horizon = horizon;
     this.clock = clock;
     this.rules = rules;
+    this.reads = reads;
   }
 
   /** Stops and resumes the sweeping. */
@@ -165,7 +173,7 @@ public final class ExpirySweeper {
     List<PendingExpiries.Due> due = memory.expiries().takeDue(now, BATCH_ROWS);
     List<Expired> expired = new ArrayList<>();
     for (PendingExpiries.Due place : due) {
-      Expired purged = sweepRow(place.key(), place.millis(), now);
+      Expired purged = sweepRow(find(place.key(), now), place.millis(), now);
       if (purged != null) {
         expired.add(purged);
       }
@@ -219,8 +227,10 @@ public final class ExpirySweeper {
   @GuardedBy("this")
   private void sweep(List<byte[]> due, long now) {
     List<Expired> expired = new ArrayList<>();
-    for (byte[] indexRow : due) {
-      Expired purged = sweepRow(ExpiryIndex.key(indexRow), ExpiryIndex.millis(indexRow), now);
+    List<Loaded> rows = reads.readAll(due, indexRow -> find(ExpiryIndex.key(indexRow), now));
+    for (int i = 0; i < due.size(); i++) {
+      byte[] indexRow = due.get(i);
+      Expired purged = sweepRow(rows.get(i), ExpiryIndex.millis(indexRow), now);
       if (purged != null) {
         expired.add(purged);
       }
@@ -242,15 +252,17 @@ public final class ExpirySweeper {
   }
 
   @GuardedBy("this")
-  private @Nullable Expired sweepRow(Key physical, long indexedAt, long now) {
+  private @Nullable Expired sweepRow(Loaded read, long indexedAt, long now) {
+    Key physical = read.key();
     if (databases.current().isDropped(physical.database())) {
       return null;
     }
-    Loaded loaded = find(physical, now);
+    // a stale row is read again before the lock is taken, because that may need the disk
+    Loaded loaded = isCurrent(read) ? read : find(physical, now);
     int stripe = StripedLocks.stripeOf(physical);
     locks.lock(stripe);
     try {
-      if (loaded.stripeVersion() != locks.version(stripe)) {
+      if (!isCurrent(loaded)) {
         loaded = find(physical, now);
       }
       return sweepLocked(physical, loaded.row(), indexedAt, now);
@@ -259,8 +271,15 @@ public final class ExpirySweeper {
     }
   }
 
+  private boolean isCurrent(Loaded loaded) {
+    return loaded.stripeVersion() == locks.version(StripedLocks.stripeOf(loaded.key()));
+  }
+
   /** A row's version is enough, unless the row has to be written again with its contents. */
   private Loaded find(Key physical, long now) {
+    if (databases.current().isDropped(physical.database())) {
+      return new Loaded(physical, StoredRow.ABSENT, NO_VERSION);
+    }
     Loaded loaded = lookup.find(physical, false);
     Entry version = loaded.row().entry();
     // the listener counts the fields that a hash ends with

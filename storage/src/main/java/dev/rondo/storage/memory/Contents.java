@@ -218,15 +218,6 @@ final class Contents {
     return elements.memoryBytes() > budget.maxKeptBytes() / 16;
   }
 
-  /** The body in a cell, as the disk has it; null for other contents. */
-  byte @Nullable [] copyCached(long handle) {
-    ByteCursor cell = isCached(handle) ? stored(handle) : null;
-    if (cell == null) {
-      return null;
-    }
-    return cell.getBytes(cell.remaining());
-  }
-
   /** Another handle with the same objects. */
   long duplicate(long object, int owner) {
     return replaceByObject(NONE, elements(object), owner);

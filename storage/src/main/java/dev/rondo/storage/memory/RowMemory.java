@@ -1,15 +1,10 @@
 package dev.rondo.storage.memory;
 
-import dev.rondo.storage.bodies.BodyRecord;
-import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.change.DatabaseMap;
 import dev.rondo.storage.compression.Decompressor;
-import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.store.RowKey;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -117,29 +112,6 @@ public final class RowMemory {
       rowHashes[i] = rows.rowHashOf(map.physical(key.database()), key);
     }
     rows.prefetcher.prefetch(rowHashes, withContents);
-  }
-
-  /** A number by which {@link #bodyAt} finds a key's row; several keys may have the same. */
-  public int rowHashOf(Key physical) {
-    return generations.current().rows.rowHashOf(physical);
-  }
-
-  /** The body at a position of the body log, with its key; null if it is not in memory. */
-  public @Nullable BodyRecord bodyAt(long position, int rowHash) {
-    RowTable rows = generations.current().rows;
-    List<BodyRecord> found = new ArrayList<>(1);
-    rows.visit(
-        rowHash,
-        (head, index, place) -> {
-          Body body = head.row().body();
-          boolean isThere = body != null && body.isAt(position);
-          byte[] bytes = isThere ? rows.contents.copyCached(head.contents()) : null;
-          if (bytes != null) {
-            found.add(BodyRecord.of(RowKey.decode(ByteCursor.wrap(head.copyRowKey())), bytes));
-          }
-          return true;
-        });
-    return found.isEmpty() ? null : found.get(0);
   }
 
   /** Whether a row is newer than the table's. */

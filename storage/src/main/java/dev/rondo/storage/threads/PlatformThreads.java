@@ -7,6 +7,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +26,7 @@ public final class PlatformThreads implements StoreThreads {
   static final int MAX_WAITING = 65_536;
 
   private static final long CLOSE_SECONDS = 60;
+  private static final long IDLE_SECONDS = 60;
 
   /**
    * For the purger, the sweeper, the collector, the reclaimer, the learner, and the forcing of the
@@ -37,12 +39,23 @@ public final class PlatformThreads implements StoreThreads {
 
   private final ThreadPoolExecutor workers;
   private final ThreadPoolExecutor scanners;
+  private final ThreadPoolExecutor fetchers;
   private final ThreadPoolExecutor longWorker;
   private final ScheduledThreadPoolExecutor scheduler;
 
   public PlatformThreads(int workerCount) {
     workers = pool(workerCount, numbered("rondo-store-"));
     scanners = pool(SCAN_THREADS, numbered("rondo-store-scan-"));
+    // they exist only while background work waits for the disk
+    fetchers =
+        new ThreadPoolExecutor(
+            0,
+            FETCH_THREADS,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            numbered("rondo-store-fetch-"),
+            new ThreadPoolExecutor.DiscardPolicy());
     longWorker = pool(1, task -> new Thread(task, "rondo-store-long"));
     scheduler =
         new ScheduledThreadPoolExecutor(
@@ -68,6 +81,11 @@ public final class PlatformThreads implements StoreThreads {
   @Override
   public void executeScan(Task task) {
     submit(scanners, task, task::run);
+  }
+
+  @Override
+  public void offerFetch(Runnable reads) {
+    fetchers.execute(() -> runLogged("a background read", reads));
   }
 
   @Override
@@ -176,12 +194,14 @@ public final class PlatformThreads implements StoreThreads {
     scheduler.shutdown(); // an interrupt would close a file that a task is writing
     workers.shutdown();
     scanners.shutdown();
+    fetchers.shutdown();
     longWorker.shutdown();
     boolean interrupted = Thread.interrupted();
     try {
       if (!scheduler.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)
           || !workers.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)
           || !scanners.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)
+          || !fetchers.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)
           || !longWorker.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
         LOG.error("operations are still in progress after {} seconds", CLOSE_SECONDS);
       }

@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the work of a store that must not happen on its callers' threads. */
 public interface StoreThreads extends AutoCloseable {
+  /** The threads of {@link #offerFetch}. */
+  int FETCH_THREADS = 32;
+
   /** An operation, with a method for the case that it cannot run. */
   interface Task {
     void run();
@@ -38,6 +41,12 @@ public interface StoreThreads extends AutoCloseable {
 
   /** Runs a task that reads many rows. Such tasks wait for each other, and delay no others. */
   void executeLong(Task task);
+
+  /**
+   * Offers reads of background work to a thread that may wait for the disk. The offer may be
+   * ignored, so the caller must be able to do them itself.
+   */
+  default void offerFetch(Runnable reads) {}
 
   /** As {@link #execute}, after a pause. */
   void executeAfter(long millis, Task task);

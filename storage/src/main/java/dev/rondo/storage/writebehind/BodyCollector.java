@@ -3,43 +3,37 @@ package dev.rondo.storage.writebehind;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.background.BackgroundBudget;
 import dev.rondo.storage.background.BackgroundJob;
-import dev.rondo.storage.background.JobSteps;
+import dev.rondo.storage.bodies.BodyGarbage;
 import dev.rondo.storage.bodies.BodyLog;
+import dev.rondo.storage.bodies.BodyLog.Segment;
+import dev.rondo.storage.bodies.BodyRecord;
 import dev.rondo.storage.commit.CommitQueue;
 import dev.rondo.storage.commit.DiskGuard;
 import dev.rondo.storage.compression.Dictionaries;
 import dev.rondo.storage.counts.RowCounts;
 import dev.rondo.storage.entry.Body;
-import dev.rondo.storage.key.Key;
-import dev.rondo.storage.key.Slots;
-import dev.rondo.storage.rows.BodyMover;
-import dev.rondo.storage.table.Family;
-import dev.rondo.storage.table.RowWalk;
-import dev.rondo.storage.table.Table;
-import dev.rondo.storage.table.UnreadableRows;
-import java.util.ArrayList;
+import dev.rondo.storage.writebehind.BodyEvacuator.Evacuation;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.IntSupplier;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Frees the disk space of replaced and removed bodies. A <i>round</i> reads all heads of the table
- * to find the sparse files of the body log, moves their live bodies to its end, and deletes them.
- * An estimate decides only when a round begins, so a crash leaves nothing to correct.
- *
- * <p>A move changes only a head. A file is deleted when the table has the new heads, because the
- * commit log may have older ones until then. Thread-safe; not for event loops.
+ * Frees the disk space of replaced and removed bodies. A <i>round</i> chooses the emptiest files of
+ * the body log by their {@linkplain BodyGarbage counts}, and has the {@link BodyEvacuator} free
+ * them. It reads all heads only if the counts are incomplete, as after a start.
  *
  * <p>A round starts when the garbage has exceeded half the live bodies for a minute. It starts at
  * once when the garbage is twice the live bodies, or as large as the room on the disk. So the files
  * take 1.5 times the size of the bodies, or three times under very many writes.
  *
  * <p>Other rounds {@linkplain #rewrite rewrite} bodies, or only count heads for the {@link
- * DictionaryCollector}.
+ * DictionaryCollector}. Thread-safe; not for event loops.
  */
 public final class BodyCollector {
 
@@ -47,7 +41,7 @@ public final class BodyCollector {
 
   /**
    * A round begins at so many bytes of garbage for each live one. Sessions that are replaced at
-   * random are then moved once for five writes; with 1, three times as often.
+   * random are then moved once for ten writes; with 1, three times as often.
    */
   private static final int GARBAGE_FACTOR = 2;
 
@@ -63,8 +57,21 @@ public final class BodyCollector {
   /** The share of live bodies up to which an idle node rewrites a file. */
   private static final double IDLE_SHARE = 0.9;
 
-  /** Moves that are committed together. */
-  private static final int STEP_BODIES = 64;
+  /** A round ends at this share of the allowed garbage, because further files are fuller. */
+  private static final double KEPT_SHARE = 0.75;
+
+  /** A round frees the room of at least so many files if it can, and deletes so many at once. */
+  private static final int PORTION_FILES = 32;
+
+  /** A move that is meant to free disk space must not take much more than the collector expects. */
+  private static final double MAX_GROWTH = 1.5;
+
+  /** A file with its count at the beginning of a round. */
+  private record Counted(Segment file, long garbageBytes) {
+    double liveShare() {
+      return file.bytes() == 0 ? 0 : 1 - (double) garbageBytes / file.bytes();
+    }
+  }
 
   /**
    * Positions of the body log; the end is not included.
@@ -72,7 +79,7 @@ public final class BodyCollector {
    * @param isForced whether an operator has asked for its rewrite
    */
   private record Range(long start, long end, boolean isForced) {
-    boolean overlaps(BodyLog.Segment file) {
+    boolean overlaps(Segment file) {
       return file.start() < end && file.start() + file.bytes() > start;
     }
 
@@ -86,9 +93,8 @@ public final class BodyCollector {
 
   private final BodyLog bodies;
   private final TableWriter writer;
-  private final Table table;
-  private final UnreadableRows unreadable;
-  private final BodyMover mover;
+  private final BodyEvacuator evacuator;
+  private final HeadCensus census;
   private final CommitQueue commits;
   private final DiskGuard guard;
   private final RowCounts counts;
@@ -99,25 +105,17 @@ public final class BodyCollector {
   /** The bodies that are to be compressed anew; null for none. */
   private final AtomicReference<@Nullable Range> toRewrite = new AtomicReference<>();
 
-  /** The files of the round in progress. */
+  /** The files that the last tick has emptied. */
   @GuardedBy("this")
-  private @Nullable List<SparseFiles.Sparse> round;
-
-  /** Of the present call. */
-  @GuardedBy("this")
-  private JobSteps steps = JobSteps.UNLIMITED;
+  private @Nullable Evacuation emptied;
 
   /** Whether an ordinary round has moved bodies, which may keep a retired dictionary. */
   @GuardedBy("this")
   private boolean hasCopied;
 
-  /** Whether a round has measured the garbage since the start. */
+  /** Whether a round has begun since the start. */
   @GuardedBy("this")
-  private boolean isMeasured;
-
-  /** The garbage, less what the body log counts as released. */
-  @GuardedBy("this")
-  private long correctionBytes;
+  private boolean hasBegun;
 
   /** The garbage that the last round was not meant to free, or could not. */
   @GuardedBy("this")
@@ -127,17 +125,14 @@ public final class BodyCollector {
   @GuardedBy("this")
   private long ticksWithGarbage;
 
-  private volatile boolean isCancelled;
-
   /**
    * @param fileBytes about how long a file of the body log gets
    */
   public BodyCollector(
       BodyLog bodies,
+      BodyEvacuator evacuator,
+      HeadCensus census,
       TableWriter writer,
-      Table table,
-      UnreadableRows unreadable,
-      BodyMover mover,
       CommitQueue commits,
       DiskGuard guard,
       RowCounts counts,
@@ -146,9 +141,8 @@ public final class BodyCollector {
     this.budget = budget;
     this.bodies = bodies;
     this.writer = writer;
-    this.table = table;
-    this.unreadable = unreadable;
-    this.mover = mover;
+    this.evacuator = evacuator;
+    this.census = census;
     this.commits = commits;
     this.guard = guard;
     this.counts = counts;
@@ -156,42 +150,40 @@ public final class BodyCollector {
     this.dictionaries = new DictionaryCollector(bodies, counts);
   }
 
-  /** Begins a round or ends one: two calls, so that the simulator lets rows change between. */
+  /** Runs a round, whose last files the next call deletes, so that the simulator acts between. */
   public synchronized void tick() {
-    workAs(BackgroundJob.COLLECTION);
-    if (round != null) {
-      finish();
+    if (emptied != null) {
+      deleteEmptied();
     } else if (commits.failure() == null && !writer.isFailing()) {
-      beginIfDue();
+      runIfDue();
     }
-  }
-
-  @GuardedBy("this")
-  private void workAs(BackgroundJob job) {
-    steps = budget.of(job).steps(this::isUrgent);
   }
 
   /**
    * When the disk is about to fill, failing writes would harm clients more than a delay. That also
    * hurries a rewrite, because the next round waits for it.
    */
-  private synchronized boolean isUrgent() {
+  private boolean isUrgent() {
     return guard.roomBytes() < Math.max(garbageBytes(), bodies.diskBytes() / 16);
   }
 
   @GuardedBy("this")
-  private void beginIfDue() {
+  private void runIfDue() {
     followCopies();
     Range range = dueRewrite();
-    if (isDue()) {
+    long allowed = allowedBytesIfDue();
+    if (allowed >= 0) {
+      recountIfIncomplete();
+      long garbage = garbageBytes();
       // a little above the average, so that equal files are all taken
-      double average = 1 - (double) garbageBytes() / Math.max(1, bodies.diskBytes());
-      begin(average + (1 - average) / 16);
+      double average = 1 - (double) garbage / Math.max(1, bodies.diskBytes());
+      long wanted = Math.max(garbage - (long) (KEPT_SHARE * allowed), PORTION_FILES * fileBytes);
+      empty(choose(average + (1 - average) / 16, wanted));
     } else if (range != null) {
-      workAs(BackgroundJob.COMPRESSION);
       rewriteSome(range);
-    } else if (dictionaries.isDue() && knowsAllHeads()) {
-      var unused = free(choose(survey(0, file -> false), 0));
+    } else if (dictionaries.isDue() && census.knowsAllHeads()) {
+      recount(BackgroundJob.COLLECTION);
+      empty(choose(0, Long.MAX_VALUE)); // files without live bodies
     }
   }
 
@@ -234,176 +226,209 @@ public final class BodyCollector {
   private void rewriteSome(Range range) {
     commits.commitAndWait(); // so that the files have the whole range
     // bodies may grow, so these rounds must not use the space that min-free-disk reserves
-    List<BodyLog.Segment> freed = free(choose(survey(0, range::overlaps), guard.roomBytes() / 2));
-    if (freed.stream().noneMatch(range::overlaps) && !isCancelled) {
+    Evacuation evacuation =
+        evacuator.begin(
+            budget.of(BackgroundJob.COMPRESSION),
+            this::isUrgent,
+            (record, body) -> recompress(record, body, true),
+            Math.min(Math.max(0, guard.roomBytes()) / 2, guard.freeBytes() / 4));
+    int files = 0;
+    for (Segment file : bodies.segments()) {
+      if (files < PORTION_FILES && range.overlaps(file) && evacuation.hasRoomFor(file)) {
+        files += evacuation.empty(file) ? 1 : 0;
+      }
+    }
+    var unused = evacuation.finish();
+    if (files == 0) {
       if (bodies.segments().stream().anyMatch(range::overlaps)) {
         LOG.warn("some values were not compressed anew: the disk is too full, or they are corrupt");
       }
+      recount(BackgroundJob.COMPRESSION);
       toRewrite.compareAndSet(range, null);
     }
   }
 
-  /** Frees nearly all garbage. */
-  public synchronized void collectAll() {
-    workAs(BackgroundJob.COLLECTION);
-    begin(IDLE_SHARE);
-    finish();
+  /**
+   * The body as a new write would store it; null if it is to be copied as it is.
+   *
+   * @param rewrites whether it has to leave a retired dictionary, even if it grows much
+   */
+  private byte @Nullable [] recompress(BodyRecord record, Body body, boolean rewrites) {
+    Dictionaries all = bodies.dictionaries();
+    if (body.dictionary() == all.currentId() || !(rewrites || all.hasCurrent())) {
+      return null;
+    }
+    byte[] stored = all.recompress(record.key(), record.body());
+    return stored != null && (rewrites || stored.length <= MAX_GROWTH * body.recordBytes())
+        ? stored
+        : null;
   }
 
-  /** Ends the round in progress early, now and in future. */
-  public void cancel() {
-    isCancelled = true;
+  /** Writes the table, and frees nearly all garbage. */
+  public void collectAll() {
+    writer.writeAll();
+    collect(Long.MAX_VALUE);
   }
 
-  /** The counts of all rows also show what an earlier process or a FLUSHALL has left. */
-  @GuardedBy("this")
+  /** Runs a whole round that frees about so much garbage, if there is as much. */
+  public synchronized void collect(long wantedBytes) {
+    deleteEmptied();
+    commits.commitAndWait(); // only committed changes are counted
+    recountIfIncomplete();
+    empty(choose(IDLE_SHARE, wantedBytes));
+    deleteEmptied();
+  }
+
+  /** While the counts of the files are incomplete, those of the rows give an estimate. */
   private long garbageBytes() {
     long all = bodies.diskBytes();
-    long counted = Math.min(all, correctionBytes + bodies.releasedBytes());
-    return Math.max(0, Math.max(counted, all - storedBytes()));
+    long estimate = bodies.garbage().isComplete() ? 0 : all - storedBytes();
+    return Math.max(0, Math.min(all, Math.max(estimate, bodies.garbage().bytes())));
   }
 
   private long storedBytes() {
     return Math.max(0, counts.bytes() - bodies.usage().savedBytes());
   }
 
+  /** Counts a tick. Returns how much garbage is allowed if a round is due, and otherwise -1. */
   @GuardedBy("this")
-  private boolean isDue() {
-    if (!isMeasured && guard.isFull()) {
-      return bodies.diskBytes() > 0;
+  private long allowedBytesIfDue() {
+    if (!hasBegun && guard.isFull()) {
+      return bodies.diskBytes() > 0 ? 0 : -1;
     }
     long garbage = garbageBytes();
-    if (garbage <= leftBytes) {
-      return false;
+    leftBytes = Math.min(leftBytes, garbage);
+    if (garbage == leftBytes) {
+      return -1;
     }
     long live = bodies.diskBytes() - garbage;
     long lasting = (long) (LASTING_GARBAGE * live);
     ticksWithGarbage = garbage > lasting ? ticksWithGarbage + 1 : 0;
     long usual = ticksWithGarbage > PATIENT_TICKS ? lasting : GARBAGE_FACTOR * live;
-    long allowed = Math.min(usual + 2 * fileBytes, guard.roomBytes());
-    // on a full disk, too, a round must free enough to be worth reading all heads
-    long worthwhile = Math.max(allowed / 2, Math.max(storedBytes(), fileBytes) / 32);
-    return garbage > allowed && garbage - leftBytes > worthwhile;
+    long allowed = Math.max(0, Math.min(usual + 2 * fileBytes, guard.roomBytes()));
+    // on a full disk, too, a round must free enough to be worth moving nearly full files
+    long worthwhile = Math.max(allowed / 8, Math.max(storedBytes(), fileBytes) / 32);
+    return garbage > allowed && garbage - leftBytes > worthwhile ? allowed : -1;
   }
 
+  /**
+   * Begins a round, and returns its files, the emptiest first.
+   *
+   * @param maxShare of live bodies in a file
+   */
   @GuardedBy("this")
-  private void begin(double maxShare) {
-    round = null;
-
+  private Deque<Counted> choose(double maxShare, long wantedBytes) {
+    Deque<Counted> round = new ArrayDeque<>();
+    hasBegun = true;
     ticksWithGarbage = 0;
-    SparseFiles files = survey(maxShare, file -> false);
-    isMeasured = true;
-    leftBytes = files.denseGarbageBytes();
-    round = choose(files, Long.MAX_VALUE);
-  }
-
-  private boolean knowsAllHeads() {
-    return unreadable.isWhole(0, Slots.COUNT - 1);
-  }
-
-  /** Reads all heads, corrects the estimates, and deletes the dictionaries without rows. */
-  @GuardedBy("this")
-  private SparseFiles survey(double maxShare, Predicate<BodyLog.Segment> rewritten) {
-    long released = bodies.releasedBytes();
-    SparseFiles files = new SparseFiles(bodies.segments(), maxShare, rewritten);
-    DictionaryCollector.Census census = dictionaries.begin();
-    // After this, a head refers to one of these files only if its row in the table does.
-    List<Table.Cursor> cursor = new ArrayList<>(1);
-    writer.writeThen(
-        endGeneration -> {
-          census.cut();
-          endGeneration.run();
-        },
-        () -> cursor.add(table.cursor(Family.ROWS, null, true)));
-    try (Table.Cursor heads = cursor.get(0)) {
-      RowWalk rows = new RowWalk(heads, unreadable);
-      IntSupplier rowHash =
-          () -> {
-            Key physical = rows.key();
-            return physical == null ? 0 : mover.rowHashOf(physical);
-          };
-      for (boolean more = rows.seek(new byte[0]); more && !isCancelled; more = rows.next()) {
-        Body body = rows.body();
-        if (body != null && body.isLogged()) {
-          files.add(body, rowHash);
-          census.add(body);
-        }
-        steps.pause();
-      }
-    }
-    correctionBytes = files.garbageBytes() - released;
-    if (knowsAllHeads() && !isCancelled) {
-      census.complete();
-    }
-    return files;
-  }
-
-  private List<SparseFiles.Sparse> choose(SparseFiles files, long maxMovedBytes) {
-    if (!knowsAllHeads()) {
+    leftBytes = garbageBytes();
+    if (!census.knowsAllHeads()) {
       LOG.warn("no disk space is freed: the heads in a damaged file may refer to any body");
-      return List.of();
+      return round;
     }
-    return isCancelled ? List.of() : files.emptiest(Math.min(maxMovedBytes, guard.freeBytes() / 4));
+    List<Counted> sparse =
+        bodies.segments().stream()
+            .map(file -> new Counted(file, bodies.garbage().bytesOf(file)))
+            .filter(file -> file.liveShare() <= maxShare)
+            .sorted(Comparator.comparingDouble(Counted::liveShare))
+            .toList();
+    long chosenBytes = 0;
+    for (int i = 0; i < sparse.size() && chosenBytes < wantedBytes; i++) {
+      round.add(sparse.get(i));
+      chosenBytes += sparse.get(i).garbageBytes();
+    }
+    return round;
   }
 
+  /** Empties the files of a round, and deletes all but the last portion. */
   @GuardedBy("this")
-  private void finish() {
-    List<SparseFiles.Sparse> ending = round;
-    round = null;
-    if (ending == null || isCancelled) {
-      return;
-    }
-    long before = correctionBytes;
-    var unused = free(ending);
-    if (correctionBytes == before) {
-      leftBytes = garbageBytes(); // another round would free nothing either
+  private void empty(Deque<Counted> round) {
+    while (!round.isEmpty()) {
+      deleteEmptied();
+      emptied = emptyPortion(round);
     }
   }
 
-  /** Moves the bodies out of some files, and returns those that it could delete. */
+  /** Takes the next files of a round. Those that do not fit on the disk are left out. */
   @GuardedBy("this")
-  private List<BodyLog.Segment> free(List<SparseFiles.Sparse> files) {
-    List<BodyLog.Segment> freed = new ArrayList<>();
-    List<SparseFiles.Sparse> emptied = new ArrayList<>();
-    for (SparseFiles.Sparse file : files) {
-      if (file.count() == 0) {
-        delete(file);
-        freed.add(file.segment);
-      } else if (empties(file)) {
-        emptied.add(file);
-        freed.add(file.segment);
+  private Evacuation emptyPortion(Deque<Counted> round) {
+    // each portion writes the table
+    long most = Math.max(PORTION_FILES, bodies.diskBytes() / fileBytes / PORTION_FILES);
+    Evacuation evacuation =
+        evacuator.begin(
+            budget.of(BackgroundJob.COLLECTION),
+            this::isUrgent,
+            (record, body) -> recompress(record, body, false),
+            guard.freeBytes() / 4);
+    for (int files = 0; files < most && !round.isEmpty(); files++) {
+      if (files > 0 && !evacuation.hasRoomFor(round.element().file())) {
+        break; // deleting this portion makes room
+      }
+      Counted next = round.remove();
+      if (evacuation.hasRoomFor(next.file())) {
+        hasCopied = true;
+        leftBytes -= evacuation.empty(next.file()) ? Math.min(leftBytes, next.garbageBytes()) : 0;
+      } else {
+        round.clear();
       }
     }
-    if (!emptied.isEmpty()) {
-      // Throws if any commit has failed meanwhile, which may bring back a row that looked replaced.
-      writer.writeAll();
-      emptied.forEach(this::delete);
+    return evacuation;
+  }
+
+  @GuardedBy("this")
+  private void deleteEmptied() {
+    Evacuation ending = emptied;
+    emptied = null;
+    if (ending != null) {
+      var unused = ending.finish();
     }
-    leftBytes = Math.min(leftBytes, garbageBytes());
-    return freed;
   }
 
   @GuardedBy("this")
-  private void delete(SparseFiles.Sparse file) {
-    bodies.delete(file.segment);
-    correctionBytes -= file.garbageBytes();
+  private void recountIfIncomplete() {
+    if (!bodies.garbage().isComplete()) {
+      recount(BackgroundJob.COLLECTION);
+    }
   }
 
-  /** Moves the bodies out of a file; false if one stays. */
+  /** Reads all heads, corrects the counts, and deletes the dictionaries without rows. */
   @GuardedBy("this")
-  private boolean empties(SparseFiles.Sparse file) {
-    hasCopied |= !file.isRewritten;
-    boolean isEmpty = true;
-    for (int i = 0; i < file.count() && !isCancelled; i++) {
-      isEmpty &= mover.moves(file.position(i), file.length(i), file.rowHash(i), file.isRewritten);
-      if ((i + 1) % STEP_BODIES == 0 || i + 1 == file.count()) {
-        commits.commitAndWait();
-        if (writer.isBehind()) {
-          writer.writeAll();
-        }
-        steps.pause();
+  private void recount(BackgroundJob job) {
+    BodyGarbage garbage = bodies.garbage();
+    commits.commitAndWait(); // a change that is committed after the cut would count twice
+    List<Segment> files = bodies.segments();
+    long[] starts = files.stream().mapToLong(Segment::start).toArray();
+    long[] missingBytes = new long[starts.length];
+    DictionaryCollector.Census users = dictionaries.begin();
+    boolean isComplete = false;
+    garbage.setComplete(true); // before the cut, so that a FLUSHALL during the census resets it
+    try {
+      isComplete =
+          census.read(
+              budget.of(job).steps(this::isUrgent),
+              () -> {
+                users.cut();
+                Arrays.setAll(
+                    missingBytes, i -> files.get(i).bytes() - garbage.bytesOf(files.get(i)));
+              },
+              (row, body) -> {
+                users.add(body);
+                int found = Arrays.binarySearch(starts, body.id());
+                int index = found >= 0 ? found : -found - 2;
+                if (index >= 0 && files.get(index).contains(body.id())) {
+                  missingBytes[index] -= body.recordBytes();
+                }
+              });
+    } finally {
+      if (!isComplete) {
+        garbage.setComplete(false);
       }
     }
-    return isEmpty && !isCancelled;
+    if (isComplete) {
+      users.complete();
+      for (int i = 0; i < starts.length; i++) {
+        garbage.correct(files.get(i), missingBytes[i]);
+      }
+    }
   }
 }

@@ -8,6 +8,7 @@ import dev.rondo.storage.change.DatabaseMap;
 import dev.rondo.storage.change.PhysicalDatabases;
 import dev.rondo.storage.change.StripedLocks;
 import dev.rondo.storage.commit.CommitQueue;
+import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
@@ -171,7 +172,11 @@ public final class DatabasePurger {
 
   private void delete(Key physical, StoredRow row, TableBatch batch) {
     batch.deleteDropped(physical, row);
-    bodies.release(row.body());
+    Body body = row.body();
+    bodies.release(body);
+    if (body != null && body.isLogged()) {
+      bodies.garbage().count(body);
+    }
     memory.forget(physical);
     unreadable.forget(physical);
   }

@@ -8,12 +8,12 @@ import dev.rondo.storage.entry.Body;
 import java.util.List;
 
 /**
- * Deletes the retired dictionaries that no head refers to. It counts heads in the rounds of the
- * {@link BodyCollector}, and asks for a round when the running counts say that a dictionary has
+ * Deletes the retired dictionaries that no head refers to. It counts heads in each census of the
+ * {@link BodyCollector}, and asks for a census when the running counts say that a dictionary has
  * lost its last row. Not thread-safe.
  */
 final class DictionaryCollector {
-  /** A round reads all heads. A pause of one tick for so many rows keeps that to a few percent. */
+  /** A census reads all heads. A pause of one tick for so many rows keeps that to a few percent. */
   private static final long ROWS_PER_TICK = 20_000;
 
   private static final long MIN_PAUSE_TICKS = 2;
@@ -37,7 +37,7 @@ final class DictionaryCollector {
     this.hasCounted = bodies.diskBytes() == 0;
   }
 
-  /** Counts a tick, and returns whether a round is needed. */
+  /** Counts a tick, and returns whether a census is needed. */
   boolean isDue() {
     if (dictionaries.count() == 0) {
       return false;

@@ -7,11 +7,16 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.rondo.storage.Patience;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bodies.BodyLog;
+import dev.rondo.storage.bodies.BodyRecord;
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.commit.ControlledSink;
 import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.key.Key;
 import dev.rondo.storage.rows.BodyMover;
 import dev.rondo.storage.rows.RowPublisher;
+import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.table.Family;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -22,7 +27,10 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
@@ -74,6 +82,25 @@ class BodyCollectorTest {
     return store.store.parts().bodies.diskBytes();
   }
 
+  private BodyLog bodies() {
+    return store.store.parts().bodies;
+  }
+
+  private Body body(String name) {
+    return Objects.requireNonNull(store.store.parts().lookup.find(key(name), false).row().body());
+  }
+
+  private Path onlyFile() throws IOException {
+    try (Stream<Path> files = Files.list(data.resolve("bodies"))) {
+      return files.findAny().orElseThrow();
+    }
+  }
+
+  private void reopen() {
+    store.close();
+    store = TestStore.open(TestStore.settings(data), sink);
+  }
+
   private static void assertWhole(TestStore store, int from) {
     store.evict();
     for (int i = from; i < KEYS; i++) {
@@ -97,15 +124,140 @@ class BodyCollectorTest {
   }
 
   @Test
-  void bodiesInMemoryAreMovedWithoutTheDisk() {
-    IntStream.range(0, KEYS).forEach(i -> assertThat(store.get("k" + i)).isEqualTo(i + DATA));
+  void readsOnlyTheHeadsOfTheLiveBodiesInItsFile() {
+    var unused = bodies().segments(); // ends the file
+    IntStream.range(0, 20 * KEYS).forEach(i -> store.set("other" + i, DATA));
+    store.writeTable();
+    store.evict();
     long before = diskBytes();
-    LongAdder reads = store.table().countReads(Family.BODIES);
+    store.table().rowCursors.reset();
+    Set<Key> read = ConcurrentHashMap.newKeySet();
+    store.table().afterRowRead = row -> read.add(RowKey.decode(ByteCursor.wrap(row)));
 
     collect();
 
+    assertThat(store.table().rowCursors.sum()).isZero();
+    assertThat(read).hasSize(KEYS).allMatch(key -> key.bytes()[0] == 'k');
+    assertThat(before - diskBytes()).isGreaterThan(2L * KEYS * DATA.length());
+    assertWhole(store, 0);
+  }
+
+  @Test
+  void readsNoHeadsOfDeletedRows() {
+    IntStream.range(0, KEYS).forEach(i -> store.mutate(key("k" + i), store.deleting()));
+    store.writeTable();
+    store.evict();
+    LongAdder reads = store.table().countReads(Family.ROWS);
+    collect();
     assertThat(reads.sum()).isZero();
-    assertThat(diskBytes()).isLessThan(before / 2);
+    assertThat(diskBytes()).isZero();
+  }
+
+  @Test
+  void readsAllHeadsOnceAfterAStart() {
+    long before = diskBytes();
+    reopen();
+    store.table().rowCursors.reset();
+    collect();
+    assertThat(diskBytes()).isCloseTo(before / 3, within(200L));
+    IntStream.range(0, KEYS).forEach(i -> store.set("k" + i, i + DATA));
+    collect();
+    assertThat(diskBytes()).isCloseTo(before / 3, within(200L));
+    assertThat(store.table().rowCursors.sum()).isOne();
+    assertWhole(store, 0);
+  }
+
+  @Test
+  void wrongCountLosesNothing() {
+    BodyLog.Segment file = bodies().segments().get(0);
+    bodies().garbage().correct(file, file.bytes() - bodies().garbage().bytesOf(file));
+    collect();
+    assertThat(bodies().has(file)).isFalse();
+    assertWhole(store, 0);
+  }
+
+  /** A head whose file was lost may name the position of another key's body. */
+  @Test
+  void markOfAnotherKeyLosesNothing() {
+    BodyLog.Segment file = bodies().segments().get(0);
+    bodies().garbage().mark(key("lost its file"), body("k7"));
+    collect();
+    assertThat(bodies().has(file)).isFalse();
+    assertWhole(store, 0);
+  }
+
+  @Test
+  void replacementThatWasRolledBackLeavesNoMark() {
+    BodyLog.Segment file = bodies().segments().get(0);
+    store.get("k7");
+    CompletableFuture.runAsync(() -> loseChangeOf("k7")).join();
+    store.store.parts().commits.skipEarlierFailures();
+    collect();
+    assertThat(bodies().has(file)).isFalse();
+    assertWhole(store, 0);
+  }
+
+  @Test
+  void censusAndMovesBesideAWriterLoseNothing() {
+    CompletableFuture<?> writes =
+        CompletableFuture.runAsync(
+            () -> {
+              Random random = new Random(1);
+              for (int i = 0; i < 5000; i++) {
+                int row = random.nextInt(1 + random.nextInt(KEYS)); // some are seldom written
+                store.set("k" + row, row + DATA);
+                if (i % 8 == 0) {
+                  store.commit();
+                }
+              }
+            });
+    do {
+      bodies().garbage().setComplete(false);
+      collect();
+      assertWhole(store, 0);
+    } while (!writes.isDone());
+    writes.join();
+    reopen();
+    assertWhole(store, 0);
+  }
+
+  @Test
+  void fileWithATornEndIsFreed() throws IOException {
+    Path file = onlyFile();
+    store.close();
+    Files.write(file, new byte[] {1, 2, 3, 4, 1, 0, 9}, StandardOpenOption.APPEND);
+    store = TestStore.open(TestStore.settings(data), sink);
+    collect();
+    assertThat(file).doesNotExist();
+    assertWhole(store, 0);
+  }
+
+  @Test
+  void bodiesAfterDamagedGarbageAreMoved() throws IOException {
+    Path file = onlyFile();
+    try (FileChannel spoiled = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      spoiled.write(ByteBuffer.allocate(100), 5000);
+    }
+    collect();
+    assertThat(file).doesNotExist();
+    assertWhole(store, 0);
+  }
+
+  @Test
+  void replacementThatTheCollectorSeesAndThenLosesKeepsTheBody() {
+    store.get("k7");
+    store
+        .table()
+        .afterReadOnce(
+            Family.BODIES,
+            () -> {
+              store.set("k7", "lost");
+              sink.failing = true;
+            });
+    assertThatThrownBy(this::collect).isInstanceOf(StoreException.class);
+    sink.failing = false;
+    store.store.parts().commits.tryAgain();
+    collect();
     assertWhole(store, 0);
   }
 
@@ -176,10 +328,11 @@ class BodyCollectorTest {
   @Test
   void rowWhoseReplacementIsLostKeepsItsBody() {
     String last = "k" + (KEYS - 1);
+    store.get(last); // a change that needs the disk would be committed at once
     AtomicInteger reads = new AtomicInteger();
     store.table().afterRead =
         family -> {
-          if (family == Family.BODIES && reads.incrementAndGet() == KEYS / 2) {
+          if (family == Family.BODIES && reads.incrementAndGet() == 1) {
             // on another thread, which is told of the failure
             CompletableFuture.runAsync(() -> loseChangeOf(last)).join();
           }
@@ -219,13 +372,14 @@ class BodyCollectorTest {
       old = files.map(Path::getFileName).toList();
     }
     StoreParts parts = store.store.parts();
-    Body body = Objects.requireNonNull(parts.lookup.find(key("k0"), false).row().body());
+    Body body = body("k0");
     var unused = parts.bodies.segments(); // the next body begins a file
     RowPublisher publisher =
         new RowPublisher(
             parts.locks, parts.open, parts.bodies, parts.memory, parts.databases, parts.unreadable);
-    new BodyMover(parts.bodies, parts.memory, parts.lookup, publisher, parts.databases)
-        .moves(body.id(), body.recordBytes(), 0, false);
+    BodyMover mover = new BodyMover(parts.bodies, parts.lookup, publisher, parts.databases);
+    BodyRecord record = parts.bodies.read(body.id(), body.recordBytes());
+    mover.moves(mover.head(key("k0")), body.id(), record, BodyMover.Recoder.COPY, length -> {});
     store.commit();
     store.mutate(key("k0"), store.touching(LATER)); // its record names the new place
     store.commit();
@@ -243,10 +397,7 @@ class BodyCollectorTest {
 
   @Test
   void damagedBodyKeepsItsFileUntilItsKeyChanges() throws IOException {
-    Path file;
-    try (Stream<Path> files = Files.list(data.resolve("bodies"))) {
-      file = files.findAny().orElseThrow();
-    }
+    Path file = onlyFile();
     try (FileChannel spoiled = FileChannel.open(file, StandardOpenOption.WRITE)) {
       spoiled.write(ByteBuffer.allocate(1), spoiled.size() - 1);
     }

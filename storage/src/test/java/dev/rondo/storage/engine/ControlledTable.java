@@ -32,6 +32,12 @@ final class ControlledTable implements Table {
   /** The bytes of keys and values that batches have received. */
   final Map<Family, LongAdder> putBytes = new EnumMap<>(Family.class);
 
+  /** The cursors that were opened on the rows. */
+  final LongAdder rowCursors = new LongAdder();
+
+  /** Receives the key of each row that was read alone. */
+  volatile Consumer<byte[]> afterRowRead = key -> {};
+
   ControlledTable(Table inner) {
     this.inner = inner;
     Stream.of(Family.values()).forEach(family -> putBytes.put(family, new LongAdder()));
@@ -92,6 +98,9 @@ final class ControlledTable implements Table {
   @Override
   public byte @Nullable [] get(Family family, byte[] key) {
     byte[] value = inner.get(family, key);
+    if (family == Family.ROWS) {
+      afterRowRead.accept(key);
+    }
     afterRead.accept(family);
     return value;
   }
@@ -114,6 +123,7 @@ final class ControlledTable implements Table {
 
   @Override
   public Cursor cursor(Family family, byte @Nullable [] end, boolean isOnce) {
+    rowCursors.add(family == Family.ROWS ? 1 : 0);
     return inner.cursor(family, end, isOnce);
   }
 

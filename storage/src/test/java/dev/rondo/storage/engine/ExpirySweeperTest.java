@@ -5,6 +5,7 @@ import static dev.rondo.storage.engine.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.Patience;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
@@ -26,6 +27,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -70,6 +74,31 @@ class ExpirySweeperTest {
 
   private void set(String name, long ttlMillis) {
     store.set(key(name), "v", store.clock.millis() + ttlMillis);
+  }
+
+  @Test
+  void readsTheHeadsOfABatchInParallelWhenTheDiskIsSlow() {
+    IntStream.range(0, 100).forEach(i -> set("k" + i, SECOND));
+    store.writeTable();
+    store.evict();
+    store.store.pauseExpiry(true);
+    store.clock.advance(2 * SECOND);
+    AtomicInteger reads = new AtomicInteger();
+    Set<Thread> readers = ConcurrentHashMap.newKeySet();
+    store.table().afterRowRead =
+        row -> {
+          if (reads.incrementAndGet() <= 2) {
+            LockSupport.parkNanos(1_000_000); // a slow disk
+          } else {
+            readers.add(Thread.currentThread());
+            Patience.await().until(() -> readers.size() >= 8);
+          }
+        };
+
+    store.sweep();
+
+    assertThat(readers).hasSizeGreaterThanOrEqualTo(8);
+    assertThat(expired).hasSize(100);
   }
 
   private void expireAt(String name, long atMillis) {

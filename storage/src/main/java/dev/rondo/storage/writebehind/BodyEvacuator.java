@@ -1,0 +1,260 @@
+package dev.rondo.storage.writebehind;
+
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.background.JobAccount;
+import dev.rondo.storage.background.JobSteps;
+import dev.rondo.storage.background.ParallelReads;
+import dev.rondo.storage.bodies.BodyLog;
+import dev.rondo.storage.bodies.BodyLog.Segment;
+import dev.rondo.storage.bodies.BodyRecord;
+import dev.rondo.storage.bodies.GarbageMarks;
+import dev.rondo.storage.commit.CommitQueue;
+import dev.rondo.storage.entry.Body;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.rows.BodyMover;
+import dev.rondo.storage.rows.BodyMover.Recoder;
+import dev.rondo.storage.rows.RowLookup.Loaded;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves the live bodies out of files of the body log, and deletes these. It reads a file in order,
+ * and the heads of the records that are not marked as garbage, so a file costs the same in a store
+ * of any size.
+ *
+ * <p>No count decides a deletion. A file is deleted when all of this holds:
+ *
+ * <ul>
+ *   <li>Each of its records was moved, or has a head that names another body, or has a verified
+ *       {@linkplain GarbageMarks mark}. No head returns to a body that it has left, except in a
+ *       rollback.
+ *   <li>No commit has failed since the first head was read, so there was no rollback.
+ *   <li>The table has all these heads, so no crash brings an older one back.
+ * </ul>
+ *
+ * <p>A reader that finds its file deleted reads the head again, and a checkpoint has its own links.
+ * Thread-safe, and evacuations may overlap; not for event loops.
+ */
+public final class BodyEvacuator {
+  private static final Logger LOG = LoggerFactory.getLogger(BodyEvacuator.class);
+
+  /** Heads that are read together. */
+  private static final int BATCH_BODIES = 256;
+
+  /** Moves that are committed together. */
+  private static final int STEP_BODIES = 64;
+
+  /**
+   * A body that may be live.
+   *
+   * @param record null if it was not read
+   */
+  private record Candidate(Key key, Body body, @Nullable BodyRecord record) {}
+
+  private final BodyLog bodies;
+  private final BodyMover mover;
+  private final HeadCensus census;
+  private final TableWriter writer;
+  private final CommitQueue commits;
+
+  /**
+   * For each file that cannot be read in order, the bodies that a census has found in it. No head
+   * comes to an ended file, so one census is enough.
+   */
+  private final Map<Segment, List<Candidate>> damaged = new ConcurrentHashMap<>();
+
+  private volatile boolean isCancelled;
+
+  public BodyEvacuator(
+      BodyLog bodies, BodyMover mover, HeadCensus census, TableWriter writer, CommitQueue commits) {
+    this.bodies = bodies;
+    this.mover = mover;
+    this.census = census;
+    this.writer = writer;
+    this.commits = commits;
+  }
+
+  /**
+   * Begins to empty some files.
+   *
+   * @param account is charged for the work
+   * @param isUrgent whether the work must not wait for the budget
+   * @param maxBytes about how much may be appended to the body log
+   */
+  Evacuation begin(JobAccount account, BooleanSupplier isUrgent, Recoder recoder, long maxBytes) {
+    return new Evacuation(account.steps(isUrgent), account.reads(), recoder, maxBytes);
+  }
+
+  /** Ends each evacuation early, now and in future. */
+  public void cancel() {
+    isCancelled = true;
+    census.cancel();
+  }
+
+  /** Files that are deleted together, because that writes the table. Not thread-safe. */
+  final class Evacuation {
+    private final JobSteps steps;
+    private final ParallelReads reads;
+    private final Recoder recoder;
+    private final int failures = commits.failures();
+
+    /** A failure is counted before its rollback, so this is read after the count. */
+    private final boolean beganHealthy = commits.failure() == null;
+
+    private final List<Segment> emptied = new ArrayList<>();
+    private long leftBytes;
+
+    private Evacuation(JobSteps steps, ParallelReads reads, Recoder recoder, long maxBytes) {
+      this.steps = steps;
+      this.reads = reads;
+      this.recoder = recoder;
+      this.leftBytes = maxBytes;
+    }
+
+    /** Whether the live bodies of a file may still be appended, if its count is right. */
+    boolean hasRoomFor(Segment file) {
+      return file.bytes() - bodies.garbage().bytesOf(file) <= leftBytes;
+    }
+
+    /**
+     * Moves the live bodies out of a file, on the thread that began this evacuation; false if one
+     * stays.
+     *
+     * @param file one of {@link BodyLog#segments}
+     */
+    boolean empty(Segment file) {
+      boolean isEmpty =
+          !mustStop()
+              && census.knowsAllHeads()
+              && (damaged.containsKey(file)
+                  ? emptyDamaged(file)
+                  : scan(file, bodies.garbage().marksOf(file)));
+      if (isEmpty) {
+        emptied.add(file);
+      }
+      return isEmpty;
+    }
+
+    private boolean scan(Segment file, GarbageMarks marks) {
+      List<Candidate> batch = new ArrayList<>();
+      boolean isEmpty = true;
+      for (long offset = 0; offset < file.bytes(); ) {
+        int passed =
+            bodies.readPart(
+                file,
+                offset,
+                (record, position) -> {
+                  Body body = record.at(position);
+                  if (!marks.take(record.key(), body)) {
+                    batch.add(new Candidate(record.key(), body, record));
+                  }
+                });
+        if (passed == 0) {
+          return bodies.has(file) && emptyDamaged(file);
+        }
+        offset += passed;
+        if (batch.size() >= BATCH_BODIES || offset == file.bytes()) {
+          isEmpty &= moveAll(batch);
+          batch.clear();
+        }
+        if (mustStop()) {
+          return false;
+        }
+        steps.pause();
+      }
+      return isEmpty && (marks.isBalanced() || scan(file, GarbageMarks.none()));
+    }
+
+    private boolean mustStop() {
+      return isCancelled || leftBytes < 0;
+    }
+
+    /** Only the heads know where the records after a damaged or torn one begin. */
+    private boolean emptyDamaged(Segment file) {
+      List<Candidate> known = damaged.get(file);
+      List<Candidate> listed = known != null ? known : list(file);
+      if (listed == null) {
+        return false;
+      }
+      damaged.put(file, listed);
+      boolean isEmpty = true;
+      for (int from = 0; from < listed.size() && !mustStop(); from += BATCH_BODIES) {
+        isEmpty &= moveAll(listed.subList(from, Math.min(listed.size(), from + BATCH_BODIES)));
+      }
+      return isEmpty && !mustStop();
+    }
+
+    /** The bodies of a file that have a head; null if some heads cannot be read. */
+    private @Nullable List<Candidate> list(Segment file) {
+      List<Candidate> found = new ArrayList<>();
+      boolean isComplete =
+          census.read(
+              steps,
+              () -> {},
+              (row, body) -> {
+                Key physical = file.contains(body.id()) ? row.key() : null;
+                if (physical != null) {
+                  found.add(new Candidate(physical, body, null));
+                }
+              });
+      return isComplete ? found : null;
+    }
+
+    private boolean moveAll(List<Candidate> batch) {
+      List<Loaded> heads = reads.readAll(batch, each -> mover.head(each.key()));
+      boolean isEmpty = true;
+      for (int i = 0; i < batch.size() && !mustStop(); i++) {
+        Candidate each = batch.get(i);
+        BodyRecord record = each.record() != null ? each.record() : readOrNull(each);
+        isEmpty &=
+            mover.moves(
+                heads.get(i), each.body().id(), record, recoder, length -> leftBytes -= length);
+        if ((i + 1) % STEP_BODIES == 0 || i + 1 == batch.size()) {
+          commits.commitAndWait();
+          if (writer.isBehind()) {
+            writer.writeAll();
+          }
+          steps.pause();
+        }
+      }
+      return isEmpty && !mustStop();
+    }
+
+    private @Nullable BodyRecord readOrNull(Candidate wanted) {
+      long position = wanted.body().id();
+      try {
+        BodyRecord record = bodies.read(position, wanted.body().recordBytes());
+        return record != null && record.key().equals(wanted.key()) ? record : null;
+      } catch (StoreException e) {
+        if (e.kind() != StoreException.Kind.CORRUPT) {
+          throw e;
+        }
+        LOG.warn(
+            "the body at position {} is damaged; its file stays until its key changes", position);
+        return null;
+      }
+    }
+
+    /** Deletes the files that were emptied, on any thread, and returns them. */
+    List<Segment> finish() {
+      if (emptied.isEmpty()) {
+        return List.of();
+      }
+      writer.writeAll();
+      if (!beganHealthy || commits.failures() != failures) {
+        return List.of(); // a rollback may have brought back a row that looked replaced
+      }
+      for (Segment file : emptied) {
+        bodies.delete(file);
+        damaged.remove(file);
+      }
+      return emptied;
+    }
+  }
+}
