@@ -1,7 +1,7 @@
 // The load of scripts/benchmark bullmq: BullMQ with 20 workers and as many producers.
 //
-// Each line of the input is a round: SECONDS CLIENTS PREFIX PORT NODES. The workers and producers share CLIENTS
-// connections of each kind, which use the ports from PORT on in turn.
+// Each line of the input is a round: SECONDS CLIENTS PREFIX FIRST PORT NODES. The workers and producers share CLIENTS
+// connections of each kind, which use the ports from PORT on in turn, beginning with PORT + FIRST.
 // The answer is a line: jobs, jobs a second, errors, and the least jobs of a client in percent of the mean.
 
 import { createInterface } from "node:readline";
@@ -16,8 +16,8 @@ const BACKLOG = 100;
 // At first the connections send their scripts, and the backlog fills. That time does not count for the rate.
 const START_MILLIS = 1000;
 
-async function round(seconds, clients, prefix, port, nodes) {
-  const options = (i) => ({ prefix, connection: { host: "127.0.0.1", port: port + (i % nodes) } });
+async function round(seconds, clients, prefix, first, port, nodes) {
+  const options = (i) => ({ prefix, connection: { host: "127.0.0.1", port: port + ((first + i) % nodes) } });
   const completed = Array(clients).fill(0);
   const paused = [];
   let allJobs = 0;
@@ -64,6 +64,6 @@ async function round(seconds, clients, prefix, port, nodes) {
 }
 
 for await (const line of createInterface({ input: process.stdin })) {
-  const [seconds, clients, prefix, port, nodes] = line.split(" ");
-  console.log(await round(Number(seconds), Number(clients), prefix, Number(port), Number(nodes)));
+  const [seconds, clients, prefix, first, port, nodes] = line.split(" ");
+  console.log(await round(Number(seconds), Number(clients), prefix, Number(first), Number(port), Number(nodes)));
 }

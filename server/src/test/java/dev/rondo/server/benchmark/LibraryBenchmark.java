@@ -2,6 +2,7 @@ package dev.rondo.server.benchmark;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.server.redis.reply.RedisValue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,6 +38,11 @@ abstract class LibraryBenchmark extends Benchmark {
   abstract Process startLibrary(Testbed testbed) throws Exception;
 
   abstract List<Variant> variants();
+
+  /** What the library's process reads of a variant. */
+  String arguments(Variant variant, Servers side) throws IOException {
+    return variant.arguments;
+  }
 
   @Override
   final void run(Testbed testbed) throws Exception {
@@ -85,7 +91,7 @@ abstract class LibraryBenchmark extends Benchmark {
     }
   }
 
-  private static Outcome measure(Process library, Variant variant, Servers side, int seconds)
+  private Outcome measure(Process library, Variant variant, Servers side, int seconds)
       throws IOException {
     side.call("FLUSHALL");
     CpuTime before = side.cpu();
@@ -93,7 +99,7 @@ abstract class LibraryBenchmark extends Benchmark {
         .outputWriter(UTF_8)
         .append(
             "%d %s %d %d\n"
-                .formatted(seconds, variant.arguments, side.port(), side.entries().size()))
+                .formatted(seconds, arguments(variant, side), side.port(), side.entries().size()))
         .flush();
     String answer = library.inputReader(UTF_8).readLine();
     if (answer == null) {
@@ -153,6 +159,25 @@ abstract class LibraryBenchmark extends Benchmark {
       return List.of(
           new Variant("jobs, 20 clients", "20 " + prefix),
           new Variant("jobs, one client with a concurrency of 20", "1 " + prefix));
+    }
+
+    /**
+     * The first client uses a node that forwards its scripts, as most nodes do. Otherwise the ring
+     * of each cluster would decide the result of a single client.
+     */
+    @Override
+    String arguments(Variant variant, Servers side) throws IOException {
+      int first = 0;
+      if (side.entries().size() > 1) {
+        long slot = side.call("CLUSTER", "KEYSLOT", prefix).number();
+        for (RedisValue range : side.call("CLUSTER", "SLOTS").items()) {
+          List<RedisValue> fields = range.items();
+          if (fields.get(0).number() <= slot && slot <= fields.get(1).number()) {
+            first = fields.get(2).items().get(1).number() == side.port() ? 1 : 0;
+          }
+        }
+      }
+      return variant.arguments() + " " + first;
     }
   }
 }
