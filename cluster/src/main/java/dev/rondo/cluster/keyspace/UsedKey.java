@@ -7,7 +7,6 @@ import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.version.Subtotal;
 import dev.rondo.storage.version.VectorClock;
 import java.util.List;
-import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,17 +91,21 @@ public record UsedKey(
 
   /** The size of the keys and values of the elements that it puts. */
   public long valueBytes() {
-    LongAdder bytes = new LongAdder();
+    long bytes = 0;
     for (Change.Effect effect : effects) {
-      if (effect instanceof Change.PutString put) {
-        bytes.add(put.value().length);
-      } else if (effect instanceof Change.PutCollection put) {
-        put.edits().forEachPut((element, value) -> bytes.add(element.length + value.length));
-      } else if (effect instanceof Change.Edit edit) {
-        edit.edits().forEachPut((element, value) -> bytes.add(element.length + value.length));
-      }
+      bytes += valueBytes(effect);
     }
-    return bytes.sum();
+    return bytes;
+  }
+
+  /** The size of the keys and values of the elements that an effect puts. */
+  public static long valueBytes(Change.Effect effect) {
+    if (effect instanceof Change.PutString put) {
+      return put.value().length;
+    } else if (effect instanceof Change.PutCollection put) {
+      return put.edits().putBytes();
+    }
+    return effect instanceof Change.Edit edit ? edit.edits().putBytes() : 0;
   }
 
   /** This key for a row with a later version: the effects spare weak writes that were not seen. */

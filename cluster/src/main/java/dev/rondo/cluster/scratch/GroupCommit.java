@@ -3,7 +3,6 @@ package dev.rondo.cluster.scratch;
 import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.Fence;
 import dev.rondo.cluster.keyspace.Transaction;
-import dev.rondo.cluster.keyspace.UsedKey;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.WriteOutcome;
@@ -122,7 +121,7 @@ public final class GroupCommit<M extends GroupCommit.Member> implements Completi
         return false;
       }
     }
-    if (!followers.isEmpty() && writtenBytes(view) > MAX_BYTES) {
+    if (!followers.isEmpty() && writesMoreThan(view, MAX_BYTES)) {
       throw new SplitException(null);
     }
     return true;
@@ -131,7 +130,7 @@ public final class GroupCommit<M extends GroupCommit.Member> implements Completi
   private boolean admitsCandidate(Transaction.View view) {
     if (candidates.isEmpty()
         || followers.size() + 1 >= MAX_MEMBERS
-        || writtenBytes(view) > FULL_BYTES) {
+        || writesMoreThan(view, FULL_BYTES)) {
       return false;
     }
     for (M next = candidates.poll(); next != null; next = candidates.poll()) {
@@ -142,8 +141,8 @@ public final class GroupCommit<M extends GroupCommit.Member> implements Completi
     return false;
   }
 
-  private static long writtenBytes(Transaction.View view) {
-    return view instanceof ScratchView changes ? UsedKey.bytesOf(changes.usedKeys()) : 0;
+  private static boolean writesMoreThan(Transaction.View view, long bytes) {
+    return view instanceof ScratchView changes && changes.writesMoreThan(bytes);
   }
 
   /** The followers, in their order. */

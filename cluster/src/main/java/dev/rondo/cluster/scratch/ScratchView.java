@@ -79,6 +79,9 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
 
   private long readBytes;
 
+  /** The size of all values that were put, including those that were overwritten since. */
+  private long putBytes;
+
   /** The versions in the last chunk of a scan, by their real keys. */
   private Map<Key, Entry> scanned = Map.of();
 
@@ -152,6 +155,11 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
     List<UsedKey> used = new ArrayList<>(keys.size());
     keys.forEach((key, copy) -> used.add(copy.used(key)));
     return used;
+  }
+
+  /** Whether the values of its changes exceed a size. Small work needs no pass over its keys. */
+  boolean writesMoreThan(long bytes) {
+    return putBytes > bytes && UsedKey.bytesOf(usedKeys()) > bytes;
   }
 
   boolean hasEvents() {
@@ -354,6 +362,7 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
     } else if (effect != null) {
       boolean existed = copy.entry() != null;
       long before = copy.isChanged() ? copy.weightBytes() : 0;
+      putBytes += UsedKey.valueBytes(effect);
       copy.change(effect, applied.written(), applied.addsNotes());
       memory.take(copy.weightBytes() - before);
       boolean exists = copy.entry() != null;

@@ -174,6 +174,16 @@ public final class ElementEdits {
     }
   }
 
+  /** The size of the keys and values of the added elements. */
+  public long putBytes() {
+    long total = 0;
+    for (Edit edit : ascending()) {
+      byte[] value = edit.value();
+      total += value == null ? 0 : edit.key().length + value.length;
+    }
+    return total;
+  }
+
   /** How many elements are put or removed. */
   public int size() {
     return several != null ? several.size() : only != null ? 1 : 0;
