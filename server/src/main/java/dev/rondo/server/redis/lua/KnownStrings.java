@@ -38,6 +38,11 @@ final class KnownStrings {
     return lua.ref();
   }
 
+  /** The index of the registry, for which the binding would make a native call. */
+  int registry() {
+    return registry;
+  }
+
   /** Pushes a new table that equals {@link LuaData#OK}. */
   void pushOk(long thread) {
     natives.lua_createtable(thread, 0, 1);
@@ -46,9 +51,7 @@ final class KnownStrings {
     natives.lua_rawset(thread, -3);
   }
 
-  /**
-   * Pushes the table that the next two methods need on top of the stack. A full one is replaced.
-   */
+  /** Pushes the table that the next two methods need. A full one is replaced. */
   void pushTable(long thread) {
     if (count == MAX_ARGUMENTS) {
       natives.lua_createtable(thread, 0, MAX_ARGUMENTS);
@@ -58,22 +61,26 @@ final class KnownStrings {
     natives.luaJ_rawgeti(thread, registry, numbers);
   }
 
-  /** The value at an index of the stack, if it is a known string; else null. */
-  byte @Nullable [] argument(long thread, int index) {
+  /**
+   * The value at an index of the stack, if it is a known string; else null. Leaves one more value
+   * on the stack, because one call of the binding can then remove those of several arguments.
+   *
+   * @param table the index of the table
+   */
+  byte @Nullable [] argument(long thread, int table, int index) {
     natives.lua_pushvalue(thread, index);
-    natives.luaJ_rawget(thread, -2);
+    natives.luaJ_rawget(thread, table);
     int number = (int) natives.lua_tonumber(thread, -1);
-    natives.lua_settop(thread, -2);
     return number == 0 ? null : arguments[number - 1];
   }
 
   /** Remembers the string at an index, and returns its bytes. They must not be changed any more. */
-  byte[] remember(long thread, int index, byte[] bytes) {
+  byte[] remember(long thread, int table, int index, byte[] bytes) {
     if (count < MAX_ARGUMENTS && bytes.length <= MAX_BYTES) {
       arguments[count++] = bytes;
       natives.lua_pushvalue(thread, index);
       natives.lua_pushnumber(thread, count);
-      natives.lua_rawset(thread, -3);
+      natives.lua_rawset(thread, table);
     }
     return bytes;
   }

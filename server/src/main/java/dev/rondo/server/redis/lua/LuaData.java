@@ -123,8 +123,22 @@ public sealed interface LuaData {
       return NIL;
     }
 
+    /** Whether its fields are 1, 2, ... in this order, and none is nil. */
+    boolean isList() {
+      for (int i = 0; i < fields.size(); i++) {
+        Field field = fields.get(i);
+        if (!(field.key() instanceof Num key && key.value() == i + 1) || field.value() == NIL) {
+          return false;
+        }
+      }
+      return true;
+    }
+
     /** The values at 1, 2, ... up to the first that is missing. */
     public List<LuaData> list() {
+      if (isList()) {
+        return fields.stream().map(Field::value).toList();
+      }
       Map<Integer, LuaData> byIndex = new HashMap<>();
       for (Field field : fields) {
         if (field.key() instanceof Num key && key.value() == (int) key.value()) {

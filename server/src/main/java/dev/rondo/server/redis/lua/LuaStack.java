@@ -35,7 +35,11 @@ final class LuaStack {
   /** Stack slots per nesting level: the table, a key, a value, and temporaries. */
   private static final int SLOTS_A_LEVEL = 5;
 
+  /** Lua gives each function 20 free slots, of which the table and temporaries take three. */
+  private static final int LOOKUPS_ON_STACK = 16;
+
   private final LuaNatives natives;
+  private final int registry;
   private final long thread;
   private final StringChunk strings;
   private final KnownStrings known;
@@ -52,6 +56,7 @@ final class LuaStack {
     this.arrayMetatable = arrayMetatable;
     this.budget = budget;
     this.natives = lua.getLuaNatives();
+    this.registry = known.registry();
     this.thread = lua.getPointer();
     this.strings = strings;
     this.known = known;
@@ -63,7 +68,7 @@ final class LuaStack {
 
   /** Calls a function of the registry. If it fails, returns false and leaves the error on top. */
   boolean tryCall(int reference) {
-    natives.luaJ_rawgeti(thread, natives.getRegistryIndex(), reference);
+    natives.luaJ_rawgeti(thread, registry, reference);
     return natives.lua_pcall(thread, 0, 0, 0) == 0;
   }
 
@@ -100,17 +105,21 @@ final class LuaStack {
       throw LuaFailure.reply("ERR Please specify at least one argument for this redis lib call");
     }
     known.pushTable(thread);
-    for (int i = 0; i < command.length; i++) {
-      byte[] repeated = known.argument(thread, i + 1);
-      command[i] = repeated != null ? repeated : readArgument(i + 1);
+    int table = command.length + 1;
+    for (int index = 1; index < table; index++) {
+      byte[] repeated = known.argument(thread, table, index);
+      command[index - 1] = repeated != null ? repeated : readArgument(table, index);
+      if (index % LOOKUPS_ON_STACK == 0) {
+        natives.lua_settop(thread, table);
+      }
     }
     clear(); // the arguments may have left no room for the reply
     return command;
   }
 
-  private byte[] readArgument(int index) {
+  private byte[] readArgument(int table, int index) {
     return switch (natives.lua_type(thread, index)) {
-      case STRING -> known.remember(thread, index, bytes(index));
+      case STRING -> known.remember(thread, table, index, bytes(index));
       case NUMBER -> text(natives.lua_tonumber(thread, index));
       default ->
           throw LuaFailure.reply("ERR Lua redis lib command arguments must be strings or integers");
@@ -164,7 +173,7 @@ final class LuaStack {
     if (natives.lua_getmetatable(thread, index) == 0) {
       return false;
     }
-    natives.luaJ_rawgeti(thread, natives.getRegistryIndex(), arrayMetatable);
+    natives.luaJ_rawgeti(thread, registry, arrayMetatable);
     natives.luaJ_pushstring(thread, "__is_cjson_array");
     natives.luaJ_rawget(thread, -3);
     boolean isFlagged =
@@ -187,6 +196,11 @@ final class LuaStack {
 
   void push(LuaData value) {
     room(SLOTS_A_LEVEL);
+    pushIntoRoom(value);
+  }
+
+  /** Pushes a value without checking for room, which an empty stack always has. */
+  void pushIntoRoom(LuaData value) {
     if (value instanceof Bool bool) {
       natives.lua_pushboolean(thread, bool.value() ? 1 : 0);
     } else if (value instanceof Num number) {
@@ -205,16 +219,29 @@ final class LuaStack {
   }
 
   private void pushTable(Table table) {
-    natives.lua_createtable(thread, 0, 0);
-    for (Field field : table.fields()) {
-      push(field.key());
-      push(field.value());
-      natives.lua_rawset(thread, -3);
+    room(SLOTS_A_LEVEL);
+    List<Field> fields = table.fields();
+    boolean isList = table.isList();
+    natives.lua_createtable(thread, isList ? grownCapacity(fields.size()) : 0, 0);
+    for (int i = 0; i < fields.size(); i++) {
+      if (isList) {
+        pushIntoRoom(fields.get(i).value());
+        natives.lua_rawseti(thread, -2, i + 1);
+      } else {
+        pushIntoRoom(fields.get(i).key());
+        pushIntoRoom(fields.get(i).value());
+        natives.lua_rawset(thread, -3);
+      }
     }
     if (table.isArray()) {
-      natives.luaJ_rawgeti(thread, natives.getRegistryIndex(), arrayMetatable);
+      natives.luaJ_rawgeti(thread, registry, arrayMetatable);
       natives.luaJ_setmetatable(thread, -2);
     }
+  }
+
+  /** The capacity of a list that has grown to a size. It decides what {@code #} says of holes. */
+  private static int grownCapacity(int size) {
+    return size <= 1 ? size : Integer.highestOneBit(size - 1) << 1;
   }
 
   private void pushBytes(byte[] bytes) {

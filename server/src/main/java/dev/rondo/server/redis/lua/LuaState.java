@@ -398,7 +398,7 @@ public final class LuaState implements AutoCloseable {
     function(
         name,
         stack -> {
-          stack.push(function.apply(stack.readCommand(), stack.budget()));
+          stack.pushIntoRoom(function.apply(stack.readCommand(), stack.budget()));
           return 1;
         });
   }
@@ -454,9 +454,10 @@ public final class LuaState implements AutoCloseable {
     try {
       reply = host().call(stack.readCommand(), stack.budget());
     } catch (LuaFailure e) {
+      stack.clear();
       reply = errorTable(e);
     }
-    stack.push(reply);
+    stack.pushIntoRoom(reply);
     return 1;
   }
 
