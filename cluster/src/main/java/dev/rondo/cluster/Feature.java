@@ -38,6 +38,9 @@ public enum Feature {
 
   /** A request that waits for a transaction with many keys is refused early, and sent again. */
   WAITS_FOR_LARGE_COMMANDS(12),
+
+  /** EVALSHA is forwarded without the text of its script, unless the receiver lacks it. */
+  SCRIPTS_BY_HASH(12),
   ;
 
   private final int version;

@@ -2,6 +2,7 @@ package dev.rondo.server.routing;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.Forwarder;
 import dev.rondo.cluster.forward.MovedException;
@@ -64,6 +65,9 @@ final class Attempts implements ReplyTarget {
    * When the fences of unanswered attempts are closed, as in {@link ForwardRetries#elapsedMillis}.
    */
   private long fencedMillis;
+
+  /** Only the first request to another node omits the text of scripts. */
+  private boolean wasForwarded;
 
   /** Whether the last attempt went to the node that another one had named. */
   private boolean wasRedirected;
@@ -146,9 +150,25 @@ final class Attempts implements ReplyTarget {
     if (!call.mayHaveRun && call.writes()) {
       forwardedAt = local.nextHybridTime();
     }
-    byte[] request = nextRequest();
+    boolean isByHash =
+        !wasForwarded
+            && !call.mayHaveRun
+            && call.mayOmitScripts()
+            && peers.state().has(Feature.SCRIPTS_BY_HASH);
+    wasForwarded = true;
+    byte[] request = isByHash ? ForwardCodec.encode(call.byHash()) : nextRequest();
     Forwarder forwarder = call.writes() ? NoLoopForwarder.of(call, peers) : peers.forwarder();
-    Completion<byte[]> done = Completions.of(reply -> call.answer(reply, this), this::failed);
+    Completion<byte[]> done =
+        Completions.of(
+            reply -> {
+              if (isByHash && reply.length == 0) {
+                // a script is alone in its lane, so no later command of the client can overtake it
+                call.session.connection().executeLater(() -> forward(to));
+              } else {
+                call.answer(reply, this);
+              }
+            },
+            this::failed);
     if (call.isLong() || call.isMultiKeyWrite()) {
       forwarder.forwardLong(to, request, done);
     } else {

@@ -179,6 +179,7 @@ public final class ForwardService implements ForwardHandler {
             ForwardRequest.DivisibleBatch.class,
             (at, batch, done) -> batch(at, batch.caller(), batch.members(), done))
         .on(NoLoop.class, this::noLoop)
+        .on(ForwardRequest.ByHash.class, this::byHash)
         .on(LongRead.class, this::longRead)
         .on(NextPart.class, (at, next, done) -> longReplies.next(next.number(), done))
         .complete();
@@ -206,6 +207,33 @@ public final class ForwardService implements ForwardHandler {
       remoteTracking.endOrigin(origin);
       throw e;
     }
+  }
+
+  /** Takes all scripts from the cache first, so that none can be missing when others have run. */
+  private void byHash(Arrival at, ForwardRequest.ByHash byHash, Completion<byte[]> done) {
+    if (!(ForwardCodec.decode(byHash.request(), limits.get())
+        instanceof ForwardRequest.OfClient request)) {
+      throw new MalformedMessageException("hashes of scripts in a request that is no command");
+    }
+    List<Command> missing = new ArrayList<>(0);
+    ForwardRequest withScripts = request.map(arguments -> withScript(arguments, missing));
+    if (missing.isEmpty()) {
+      handlers.handle(at, withScripts, done);
+    } else {
+      done.success(NOTHING);
+    }
+  }
+
+  private byte[][] withScript(byte[][] arguments, List<Command> missing) {
+    Command command = coordinating.table().command(arguments);
+    if (!command.spec().namesScript() || !command.hasArity()) {
+      return arguments;
+    }
+    byte[][] withText = command.spec().forwarded(arguments);
+    if (coordinating.table().command(withText).spec().namesScript()) {
+      missing.add(command);
+    }
+    return withText;
   }
 
   // One command.

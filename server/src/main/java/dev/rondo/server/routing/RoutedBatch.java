@@ -23,6 +23,7 @@ import dev.rondo.server.session.TransactionState;
 import dev.rondo.storage.WriteOutcome;
 import dev.rondo.storage.key.Key;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 
 /** Consecutive commands of one client as one transaction; see {@link Batches}. */
@@ -98,15 +99,11 @@ final class RoutedBatch extends RoutedCall {
   }
 
   @Override
-  ForwardRequest forwarded() {
+  ForwardRequest forwarded(Function<Command, byte[][]> arguments) {
     return isForwardedDivisibly
         ? new ForwardRequest.DivisibleBatch(
-            caller(), Lists.map(members, member -> forwarded(member.commands())))
-        : new ForwardRequest.Batch(caller(), forwarded(commands()));
-  }
-
-  private static List<byte[][]> forwarded(List<Command> commands) {
-    return Lists.map(commands, each -> each.spec().forwarded(each.arguments()));
+            caller(), Lists.map(members, member -> Lists.map(member.commands(), arguments)))
+        : new ForwardRequest.Batch(caller(), Lists.map(commands(), arguments));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.Answers;
+import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.keyspace.RetryGuard;
@@ -13,6 +14,7 @@ import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
+import dev.rondo.server.routing.peer.ForwardCodec;
 import dev.rondo.server.routing.peer.ForwardRequest;
 import dev.rondo.server.routing.peer.ForwardedErrors;
 import dev.rondo.server.routing.peer.Peers;
@@ -20,6 +22,7 @@ import dev.rondo.server.session.Session;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A client's command with what its {@link Attempts} need to run it on any node. */
@@ -121,17 +124,34 @@ sealed class RoutedCall permits RoutedBatch, RoutedTransaction {
     return new RetryGuard(since, false);
   }
 
-  /** What another node receives. */
-  ForwardRequest forwarded() {
-    return new ForwardRequest.Command(caller(), command.spec().forwarded(command.arguments()));
+  /**
+   * What another node receives.
+   *
+   * @param arguments gives those of each command
+   */
+  ForwardRequest forwarded(Function<Command, byte[][]> arguments) {
+    return new ForwardRequest.Command(caller(), arguments.apply(command));
   }
 
-  /** The same, made once for all attempts. */
+  /** The request with the text of its scripts, made once for all attempts. */
   final ForwardRequest request() {
     if (request == null) {
-      request = forwarded();
+      request = forwarded(each -> each.spec().forwarded(each.arguments()));
     }
     return request;
+  }
+
+  /** Whether it may be forwarded {@link #byHash}. The wrapper of NOLOOP takes no other one. */
+  final boolean mayOmitScripts() {
+    return runsScripts()
+        && session.caching().origin() == 0
+        && Lists.any(commands(), each -> each.spec().namesScript());
+  }
+
+  /** The request without the text of its scripts, which may be far longer than the rest. */
+  final ForwardRequest byHash() {
+    return new ForwardRequest.ByHash(
+        ForwardCodec.encode(forwarded(each -> each.spec().withOwnName(each.arguments()))));
   }
 
   void runHere(ReplyTarget target) {
@@ -149,7 +169,7 @@ sealed class RoutedCall permits RoutedBatch, RoutedTransaction {
           byte[] encoded = encode(reply);
           Answers.<Done>gather(
               ForwardedErrors.isError(encoded) ? List.of() : peers.state().liveOthers(),
-              (node, done) -> peers.insist(node, forwarded(), Peers.NOTHING, () -> true, done),
+              (node, done) -> peers.insist(node, request(), Peers.NOTHING, () -> true, done),
               answers -> deliver(encoded, out -> out.encoded(encoded), target));
         });
   }

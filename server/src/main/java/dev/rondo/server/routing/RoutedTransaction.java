@@ -2,6 +2,7 @@ package dev.rondo.server.routing;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Lists;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -95,12 +97,9 @@ final class RoutedTransaction extends RoutedCall {
   }
 
   @Override
-  ForwardRequest forwarded() {
-    List<byte[][]> commands = new ArrayList<>();
-    for (Command each : remote()) {
-      commands.add(each.spec().forwarded(each.arguments()));
-    }
-    return new ForwardRequest.Transaction(caller(), commands, transaction.watched());
+  ForwardRequest forwarded(Function<Command, byte[][]> arguments) {
+    return new ForwardRequest.Transaction(
+        caller(), Lists.map(remote(), arguments), transaction.watched());
   }
 
   private List<Command> remote() {

@@ -16,6 +16,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
@@ -42,6 +43,10 @@ public final class DirectNetwork {
   public record Forwarded(NodeId from, NodeId to) {}
 
   public final List<Forwarded> forwarded = new CopyOnWriteArrayList<>();
+
+  /** The size of all forwarded requests. */
+  final AtomicLong forwardedBytes = new AtomicLong();
+
   public final Deque<Fault> faults = new ArrayDeque<>();
 
   /** Runs before the sender learns of {@link Fault#ANSWER_LOST}. */
@@ -77,6 +82,7 @@ public final class DirectNetwork {
         return;
       }
       forwarded.add(new Forwarded(id, to));
+      forwardedBytes.addAndGet(command.length);
       Fault fault = ring.dead.contains(to) ? Fault.UNAVAILABLE : faults.poll();
       if (fault == Fault.UNAVAILABLE) {
         done.failure(new ClusterException(ClusterException.Kind.UNAVAILABLE, "unsent"));

@@ -35,11 +35,14 @@ import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.dispatch.MinReplicas;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;
+import dev.rondo.server.command.scripting.runtime.ScriptCache;
+import dev.rondo.server.command.scripting.runtime.ScriptThreads;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.keyspace.blocking.AwaitedKeys;
 import dev.rondo.server.metadata.MemoryDisk;
 import dev.rondo.server.metadata.Metadata;
+import dev.rondo.server.redis.lua.Dialect;
 import dev.rondo.server.routing.metadata.MetadataExchange;
 import dev.rondo.server.routing.peer.Peers;
 import dev.rondo.server.routing.peer.RoutingSettings;
@@ -60,6 +63,7 @@ import dev.rondo.storage.version.HybridClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -88,6 +92,9 @@ public final class FrontEnd implements AutoCloseable {
   final StaleSlotMaps slotMaps;
   final Sessions directClients = new Sessions();
   final Limit limit = new Limit();
+  final ScriptCache scripts = new ScriptCache(() -> {});
+  final ScriptThreads scriptThreads =
+      new ScriptThreads(1, () -> new Dialect("7.2.5"), new Random(1), () -> 0, () -> 60_000L);
 
   private final FrontEnds cluster;
   private final SettableClock clock;
@@ -302,6 +309,7 @@ public final class FrontEnd implements AutoCloseable {
 
   @Override
   public void close() {
+    scriptThreads.close();
     store.close();
   }
 

@@ -8,12 +8,18 @@ import dev.rondo.server.command.durability.LogSync;
 import dev.rondo.server.command.keys.KeyCommands;
 import dev.rondo.server.command.lists.ListCommands;
 import dev.rondo.server.command.pubsub.PubSubCommands;
+import dev.rondo.server.command.scripting.ScriptingCommands;
+import dev.rondo.server.command.scripting.functions.Libraries;
+import dev.rondo.server.command.scripting.runtime.ScriptTransactions;
 import dev.rondo.server.command.strings.StringCommands;
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.KeySpec;
 import dev.rondo.server.command.transactions.TransactionCommands;
+import dev.rondo.server.metadata.Exchange;
+import dev.rondo.server.metadata.MemoryDisk;
+import dev.rondo.server.metadata.Metadata;
 import dev.rondo.server.session.Sessions;
 import dev.rondo.server.session.Subscriptions;
 import dev.rondo.server.session.tracking.TrackedKeys;
@@ -60,6 +66,23 @@ final class FrontEndCommands {
                 cluster::after,
                 new NoLog())
             .rows());
+    if (cluster.hasScripts) {
+      rows.addAll(
+          new ScriptingCommands(
+                  node.scriptThreads,
+                  new ScriptTransactions(
+                      node.scriptThreads,
+                      node.coordinator.transactions(),
+                      4 << 20,
+                      bytes -> true,
+                      Runnable::run),
+                  node.scripts,
+                  new Libraries(new Metadata(new MemoryDisk(), node.replica::nextHybridTime, 1)),
+                  Exchange.ALONE,
+                  true,
+                  () -> false)
+              .rows());
+    }
     rows.add(
         CommandSpec.named("fail", 2, CommandGroup.STRING, call -> call.fail(cluster.failure))
             .flags(CommandFlag.WRITE)

@@ -43,7 +43,15 @@ public final class FrontEnds implements Scheduler, AutoCloseable {
   /** One for all nodes, which call each other directly. */
   final Iterations iterations = new ImmediateIterations();
 
+  /** Whether the nodes have the scripting commands. */
+  final boolean hasScripts;
+
   public FrontEnds(int nodeCount, int replicas) {
+    this(nodeCount, replicas, false);
+  }
+
+  FrontEnds(int nodeCount, int replicas, boolean hasScripts) {
+    this.hasScripts = hasScripts;
     ring = new FixedRing(replicas);
     network = new DirectNetwork(ring, this::byId);
     for (int i = 0; i < nodeCount; i++) {

@@ -123,7 +123,7 @@ final class EvalCommand {
     return script == null || !script.is(Script.Flag.NO_WRITES);
   }
 
-  /** Rewrites EVALSHA as EVAL for forwarding, because the other node may not have the script. */
+  /** Rewrites a forwarded EVALSHA as EVAL, if this node has the script. */
   byte[][] forwarded(byte[][] arguments) {
     Script script = cache.find(Bytes.text(arguments[SCRIPT]));
     if (script == null) {

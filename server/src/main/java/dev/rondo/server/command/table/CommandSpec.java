@@ -79,7 +79,7 @@ public final class CommandSpec {
   private Predicate<byte[][]> mayWrite = arguments -> true;
   private @Nullable Deprecation deprecation;
   private @Nullable TransactionRunner transactionRunner;
-  private UnaryOperator<byte[][]> forwarded = arguments -> arguments;
+  private @Nullable UnaryOperator<byte[][]> forwarded;
   private AfterForwarding afterForwarding = (arguments, session, reply) -> {};
   private Function<byte[][], List<Integer>> secrets = args -> List.of();
   private @Nullable Waiting waiting;
@@ -259,10 +259,7 @@ public final class CommandSpec {
     return this;
   }
 
-  /**
-   * For a command that may refer to state local to this node: rewrites the arguments before a call
-   * is forwarded.
-   */
+  /** For a command that names a cached script: rewrites a call so that it has the text. */
   public CommandSpec forwardedAs(UnaryOperator<byte[][]> translation) {
     forwarded = translation;
     return this;
@@ -366,14 +363,24 @@ public final class CommandSpec {
     return transactionRunner;
   }
 
-  /** The arguments of a call as they are forwarded, with the command's original name. */
+  /** Whether it names a script, which another node may lack; see {@link #forwardedAs}. */
+  public boolean namesScript() {
+    return forwarded != null;
+  }
+
+  /** The arguments of a call for a node that knows neither this node's names nor its scripts. */
   public byte[][] forwarded(byte[][] args) {
+    return forwarded == null ? withOwnName(args) : forwarded.apply(withOwnName(args));
+  }
+
+  /** The arguments of a call, with the command's original name. */
+  public byte[][] withOwnName(byte[][] args) {
     if (CommandTable.equalsIgnoreCase(firstWord, args[0])) {
-      return forwarded.apply(args);
+      return args;
     }
     byte[][] named = args.clone();
     named[0] = firstWord;
-    return forwarded.apply(named);
+    return named;
   }
 
   public AfterForwarding afterForwarding() {

@@ -1,5 +1,6 @@
 package dev.rondo.server.routing.peer;
 
+import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Level;
@@ -19,6 +20,7 @@ import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.key.Key;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * A request from one node's command layer to another's. Each record declares its number, and how it
@@ -171,6 +173,9 @@ public sealed interface ForwardRequest {
   /** A request that runs a client's commands. */
   sealed interface OfClient extends ForwardRequest {
     Caller caller();
+
+    /** The same request with each command replaced. */
+    OfClient map(UnaryOperator<byte[][]> command);
   }
 
   /** One command; answered with its reply in RESP. */
@@ -181,6 +186,11 @@ public sealed interface ForwardRequest {
             1,
             (m, out) -> m.caller.write(out).arguments(m.arguments),
             in -> new Command(Caller.read(in), in.arguments()));
+
+    @Override
+    public OfClient map(UnaryOperator<byte[][]> command) {
+      return new Command(caller, command.apply(arguments));
+    }
   }
 
   /** A read whose reply is too long for one message; answered with the first {@link ReplyPart}. */
@@ -203,6 +213,17 @@ public sealed interface ForwardRequest {
             70, (m, out) -> out.bytes(m.request), in -> new NoLoop(in.bytes(Integer.MAX_VALUE)));
   }
 
+  /**
+   * An encoded command or transaction whose EVALSHA commands rely on the receiver's script cache.
+   * If that lacks a script, nothing runs, and the answer is empty.
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record ByHash(byte[] request) implements ForwardRequest {
+    static final Kind<ByHash, RequestReader> KIND =
+        new Kind<>(
+            83, (m, out) -> out.bytes(m.request), in -> new ByHash(in.bytes(Integer.MAX_VALUE)));
+  }
+
   /** Continues a {@link LongRead}; answered with a {@link ReplyPart}. */
   record NextPart(long number) implements ForwardRequest {
     static final Kind<NextPart, RequestReader> KIND =
@@ -218,6 +239,11 @@ public sealed interface ForwardRequest {
             in ->
                 new Transaction(
                     Caller.read(in), in.list(2, Integer.MAX_VALUE, in::arguments), in.watched()));
+
+    @Override
+    public OfClient map(UnaryOperator<byte[][]> command) {
+      return new Transaction(caller, Lists.map(queue, command), watched);
+    }
 
     private void writeWatched(FieldWriter out) {
       out.varint(watched.size());
@@ -240,6 +266,11 @@ public sealed interface ForwardRequest {
             79,
             (m, out) -> m.caller.write(out).commands(m.commands),
             in -> new Batch(Caller.read(in), in.list(2, Integer.MAX_VALUE, in::arguments)));
+
+    @Override
+    public OfClient map(UnaryOperator<byte[][]> command) {
+      return new Batch(caller, Lists.map(commands, command));
+    }
   }
 
   /**
@@ -257,6 +288,11 @@ public sealed interface ForwardRequest {
                     Caller.read(in),
                     in.list(
                         1, Integer.MAX_VALUE, () -> in.list(2, Integer.MAX_VALUE, in::arguments))));
+
+    @Override
+    public OfClient map(UnaryOperator<byte[][]> command) {
+      return new DivisibleBatch(caller, Lists.map(members, member -> Lists.map(member, command)));
+    }
   }
 
   /**

@@ -133,6 +133,8 @@ final class ForwardCodecTest {
     assertThat(hex(ForwardCodec.encode(new ForwardRequest.DivisibleBatch(CALLER, members))))
         .isEqualTo("0152" + CALLER_HEX + "02" + "01" + SET_HEX + "02" + SET_HEX + SET_HEX);
     assertThat(hex(ForwardCodec.encode(COMMAND))).isEqualTo("0101" + CALLER_HEX + SET_HEX);
+    assertThat(hex(ForwardCodec.encode(new ForwardRequest.ByHash(new byte[] {1, 2}))))
+        .isEqualTo("0153" + "020102");
     assertThat(hex(ForwardCodec.encode(TRANSACTION)))
         .isEqualTo(
             "0102"

@@ -52,8 +52,7 @@ public final class ScriptCache {
   }
 
   /**
-   * The script with a text. Other nodes forward each call with the whole text, and comparing that
-   * is much cheaper than its SHA-1.
+   * The script with a text. Comparing the text is much cheaper than its SHA-1.
    *
    * @throws CommandException when its first line is invalid
    */
