@@ -16,6 +16,8 @@ import picocli.CommandLine.Option;
  * number of ports. It answers with all operations, those per second, and errors.
  */
 abstract class LibraryBenchmark extends Benchmark {
+  private static final int WARM_UP_TURNS = 3;
+
   @Option(names = "--nodes", description = "Rondo's nodes. With several, Redis has two replicas.")
   int nodes = 3;
 
@@ -60,11 +62,13 @@ abstract class LibraryBenchmark extends Benchmark {
         new Table(
             "per second | the other build | Rondo relative to it | CPU time without the JIT"
                 + " compiler, relative to it | its errors");
-    for (Servers build : builds) {
-      for (Variant variant : variants()) {
-        Outcome outcome = measure(library, variant, build, Math.max(1, warmUp / variants().size()));
-        progress("warming up " + build + ": " + outcome);
-      }
+    // In turns, because a build that was warmed up first would have idle time to finish compiling.
+    progress("warming up");
+    int turnSeconds = Math.max(1, warmUp / variants().size() / WARM_UP_TURNS);
+    for (Variant variant : variants()) {
+      var unused =
+          Rounds.inTurns(
+              WARM_UP_TURNS, builds, build -> measure(library, variant, build, turnSeconds));
     }
     for (Variant variant : variants()) {
       Rounds<Servers, Outcome> runs =

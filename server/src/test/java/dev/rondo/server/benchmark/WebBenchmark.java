@@ -109,10 +109,18 @@ final class WebBenchmark extends Benchmark {
     if (nodes > 1) {
       peers.add(redis.stream().map(Side::waiting).toList());
     }
+    List<Side> other =
+        against == null ? List.of() : fill(testbed.otherRondo(nodes, against), cases);
     if (against != null) {
-      peers.add(warmUp(fill(testbed.otherRondo(nodes, against), cases)));
+      peers.add(other);
     }
-    warmUp(rondo);
+    progress("warming up");
+    // A light and a full load take different branches, for which Java compiles again.
+    for (int pass = 0; pass < 4; pass++) {
+      for (Side side : Stream.concat(rondo.stream(), other.stream()).toList()) {
+        side.measure(pass % 2 == 0, warmUp / 4.0 / cases.size());
+      }
+    }
     List<Side> sides = new ArrayList<>();
     for (int i = 0; i < cases.size(); i++) {
       for (List<Side> peer : peers) {
@@ -138,17 +146,6 @@ final class WebBenchmark extends Benchmark {
                   failures(fixed, peer) + failures(full, peer),
                   failures(fixed, rondo) + failures(full, rondo)));
     }
-  }
-
-  /** A light and a full load take different branches, for which Java compiles again. */
-  private List<Side> warmUp(List<Side> sides) throws IOException {
-    progress("warming up " + sides.get(0).name());
-    for (int pass = 0; pass < 4; pass++) {
-      for (Side side : sides) {
-        side.measure(pass % 2 == 0, warmUp / 4.0 / sides.size());
-      }
-    }
-    return sides;
   }
 
   private Case parse(String name) {
