@@ -2,10 +2,12 @@ package dev.rondo.cluster.forward;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Requests;
+import dev.rondo.cluster.transport.Batcher;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.ForwardMessages;
 import dev.rondo.cluster.transport.ForwardMessages.ForwardReply;
@@ -22,23 +24,31 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Commands that go to another node as one request, with one deadline. Each ends once: with its own
- * reply, or with the failure of the request. Filled and sent by one thread; it ends on any.
+ * reply, or with the failure of the request. It ends on any thread.
  */
 final class CommandBatch implements Requests.Outcome {
   private static final Logger LOG = LoggerFactory.getLogger(CommandBatch.class);
 
   /** The receiver starts when it has all of a batch. */
-  private static final int MAX_BYTES = 48 << 10;
-
-  private static final int MAX_COMMANDS = 128;
+  static final Batcher.Limits LIMITS = new Batcher.Limits(128, 48 << 10);
 
   /**
    * A command that waits for its reply.
    *
+   * @param needsLiveNode whether a suspicion of the node ends it
    * @param slow see {@link Forwarder#forwardRead}; null for a command that may write
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Command(byte[] bytes, @Nullable Runnable slow, Completion<byte[]> done) {}
+  record Command(
+      byte[] bytes,
+      int timeoutMillis,
+      boolean needsLiveNode,
+      @Nullable Runnable slow,
+      Completion<byte[]> done) {
+    boolean mayShareBatchWith(Command later) {
+      return timeoutMillis == later.timeoutMillis;
+    }
+  }
 
   private final ClusterState state;
   private final Requests requests;
@@ -46,17 +56,14 @@ final class CommandBatch implements Requests.Outcome {
   private final NodeId node;
   private final int timeoutMillis;
   private final boolean isRead;
-  private final boolean isLong;
 
-  /** Whether a suspicion of the node ends it. A long one has no deadline to rely on instead. */
   private final boolean needsLiveNode;
 
-  private final List<byte[]> commands = new ArrayList<>();
-  private long bytes;
+  private final List<byte[]> commands;
   private Runnable whenAnswered = () -> {};
 
   /** Null in the place of each that has ended. Guarded by this, once the batch is sent. */
-  private final List<@Nullable Command> open = new ArrayList<>();
+  private final List<@Nullable Command> open;
 
   /** On the monotonic clock. */
   @GuardedBy("this")
@@ -67,49 +74,22 @@ final class CommandBatch implements Requests.Outcome {
   private long fencedMillis;
 
   CommandBatch(
-      ClusterState state,
-      Requests requests,
-      Timers timers,
-      NodeId node,
-      int timeoutMillis,
-      boolean isLong,
-      Command first) {
+      ClusterState state, Requests requests, Timers timers, NodeId node, List<Command> batch) {
+    Command first = batch.get(0);
     this.state = state;
     this.requests = requests;
     this.timers = timers;
     this.node = node;
-    this.timeoutMillis = timeoutMillis;
-    this.isLong = isLong;
+    this.timeoutMillis = first.timeoutMillis();
     this.isRead = first.slow() != null;
-    this.needsLiveNode = isLong || state.isLive(node);
-    add(first);
-  }
-
-  boolean isFor(NodeId to) {
-    return node.equals(to);
+    this.needsLiveNode = first.needsLiveNode();
+    this.open = new ArrayList<>(batch);
+    this.commands = Lists.map(batch, Command::bytes);
   }
 
   /** Whether a reply usually comes within a moment. */
   boolean isQuick() {
-    return !isLong && state.isNear(node);
-  }
-
-  /** Adds a command, unless that needs another batch. */
-  boolean tryAdd(Command command, int millis) {
-    boolean fits =
-        millis == timeoutMillis
-            && commands.size() < MAX_COMMANDS
-            && bytes + command.bytes().length <= MAX_BYTES;
-    if (fits) {
-      add(command);
-    }
-    return fits;
-  }
-
-  private void add(Command command) {
-    commands.add(command.bytes());
-    open.add(command);
-    bytes += command.bytes().length;
+    return timeoutMillis < PeerForwarder.LONG_MILLIS && state.isNear(node);
   }
 
   /**

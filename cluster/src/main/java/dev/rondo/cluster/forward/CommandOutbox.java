@@ -1,10 +1,15 @@
 package dev.rondo.cluster.forward;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.forward.CommandBatch.Command;
+import dev.rondo.cluster.transport.Batcher;
 import dev.rondo.cluster.transport.Iterations;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 
 /**
@@ -40,8 +45,12 @@ final class CommandOutbox {
   private final Iterations iterations;
   private final int loop;
   private final LongSupplier nanoClock;
+  private final BiFunction<NodeId, List<Command>, CommandBatch> batchOf;
 
-  private List<CommandBatch> open = new ArrayList<>();
+  /** The waiting commands for each node. */
+  private Map<NodeId, Batcher<Command>> open = new LinkedHashMap<>();
+
+  private int batches;
   private int commands;
   private boolean isScheduled;
   private boolean waits;
@@ -51,32 +60,22 @@ final class CommandOutbox {
   /** Those of the last departure that have no reply yet. */
   private final List<CommandBatch> awaited = new ArrayList<>();
 
-  CommandOutbox(Iterations iterations, int loop, LongSupplier nanoClock) {
+  CommandOutbox(
+      Iterations iterations,
+      int loop,
+      LongSupplier nanoClock,
+      BiFunction<NodeId, List<Command>, CommandBatch> batchOf) {
+    this.batchOf = batchOf;
     this.iterations = iterations;
     this.loop = loop;
     this.nanoClock = nanoClock;
   }
 
-  /** Adds a command to the latest batch for a node; false if it needs another one. */
-  boolean tryAdd(NodeId to, int timeoutMillis, CommandBatch.Command command) {
-    int latest = open.size() - 1;
-    while (latest >= 0 && !open.get(latest).isFor(to)) {
-      latest--;
-    }
-    boolean fits = latest >= 0 && open.get(latest).tryAdd(command, timeoutMillis);
-    if (fits) {
-      added();
-    }
-    return fits;
-  }
-
-  /** Adds a batch with one command. */
-  void add(CommandBatch batch) {
-    open.add(batch);
-    added();
-  }
-
-  private void added() {
+  void add(NodeId to, Command command) {
+    Batcher<Command> batcher =
+        open.computeIfAbsent(
+            to, node -> new Batcher<>(CommandBatch.LIMITS, Command::mayShareBatchWith));
+    batches += batcher.add(command, 1, command.bytes().length) ? 1 : 0;
     commands++;
     schedule();
   }
@@ -102,16 +101,16 @@ final class CommandOutbox {
   }
 
   private boolean areSmall() {
-    return commands < SMALL_BATCH * open.size();
+    return commands < SMALL_BATCH * batches;
   }
 
   private void sendWithin(Duration delay) {
-    List<CommandBatch> waiting = open;
+    Map<NodeId, Batcher<Command>> waiting = open;
     iterations.later(delay, () -> endWait(waiting));
   }
 
-  @SuppressWarnings("ReferenceEquality") // each departure has its own list
-  private void endWait(List<CommandBatch> waiting) {
+  @SuppressWarnings("ReferenceEquality") // each departure has its own map
+  private void endWait(Map<NodeId, Batcher<Command>> waiting) {
     if (open == waiting) {
       send();
     }
@@ -119,19 +118,26 @@ final class CommandOutbox {
 
   /** A batch that fails at once may lead to further commands. */
   private void send() {
-    List<CommandBatch> batches = open;
+    List<CommandBatch> leaving = new ArrayList<>(batches);
+    open.forEach(
+        (node, batcher) -> {
+          while (batcher.hasNext()) {
+            leaving.add(batchOf.apply(node, batcher.next()));
+          }
+        });
     awaited.clear();
-    for (CommandBatch batch : batches) {
+    for (CommandBatch batch : leaving) {
       if (commands >= MIN_AWAITED && batch.isQuick()) {
         awaited.add(batch);
       }
     }
-    open = new ArrayList<>();
+    open = new LinkedHashMap<>();
+    batches = 0;
     commands = 0;
     waits = false;
     lingers = false;
     sentNanos = nanoClock.getAsLong();
-    batches.forEach(batch -> batch.send(() -> replied(batch)));
+    leaving.forEach(batch -> batch.send(() -> replied(batch)));
   }
 
   /**
@@ -140,7 +146,7 @@ final class CommandOutbox {
    */
   private void replied(CommandBatch batch) {
     if (iterations.currentLoop() == loop && awaited.remove(batch) && awaited.isEmpty() && waits) {
-      lingers = open.size() >= MIN_LINGERING && areSmall();
+      lingers = batches >= MIN_LINGERING && areSmall();
       if (lingers) {
         sendWithin(Duration.ofNanos((nanoClock.getAsLong() - sentNanos) / 2));
       } else {

@@ -10,6 +10,7 @@ import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.storage.Completion;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends clients' commands to other nodes. Those of an event loop leave together from its {@link
@@ -17,7 +18,7 @@ import java.util.List;
  */
 public final class PeerForwarder implements Forwarder {
   /** An hour, because scripts have no time limit. */
-  private static final int LONG_MILLIS = 60 * 60 * 1000;
+  static final int LONG_MILLIS = 60 * 60 * 1000;
 
   private final ClusterState state;
   private final Requests requests;
@@ -44,24 +45,24 @@ public final class PeerForwarder implements Forwarder {
     this.iterations = iterations;
     this.timeoutMillis = Math.toIntExact(timeoutMillis);
     for (int loop = 0; loop < iterations.loops(); loop++) {
-      reads.add(new CommandOutbox(iterations, loop, timers::nowNanos));
-      others.add(new CommandOutbox(iterations, loop, timers::nowNanos));
+      reads.add(new CommandOutbox(iterations, loop, timers::nowNanos, this::batchOf));
+      others.add(new CommandOutbox(iterations, loop, timers::nowNanos, this::batchOf));
     }
   }
 
   @Override
   public void forward(NodeId to, byte[] command, Completion<byte[]> done) {
-    add(to, timeoutMillis, new CommandBatch.Command(command, null, done));
+    add(to, timeoutMillis, command, null, done);
   }
 
   @Override
   public void forwardLong(NodeId to, byte[] command, Completion<byte[]> done) {
-    add(to, Math.max(timeoutMillis, LONG_MILLIS), new CommandBatch.Command(command, null, done));
+    add(to, Math.max(timeoutMillis, LONG_MILLIS), command, null, done);
   }
 
   @Override
   public void forwardRead(NodeId to, byte[] command, Runnable slow, Completion<byte[]> done) {
-    add(to, timeoutMillis, new CommandBatch.Command(command, slow, done));
+    add(to, timeoutMillis, command, slow, done);
   }
 
   /** Answers a node that needs more time for a batch. */
@@ -74,20 +75,20 @@ public final class PeerForwarder implements Forwarder {
     replyTo.send(new ForwardMessages.ForwardRenewalReply(request.id(), grantedMillis));
   }
 
-  private void add(NodeId to, int millis, CommandBatch.Command command) {
+  private void add(
+      NodeId to, int millis, byte[] bytes, @Nullable Runnable slow, Completion<byte[]> done) {
+    // a long command has no deadline to rely on instead of a suspicion
+    boolean needsLiveNode = millis >= LONG_MILLIS || state.isLive(to);
+    var command = new CommandBatch.Command(bytes, millis, needsLiveNode, slow, done);
     int loop = iterations.currentLoop();
     if (loop == Iterations.NO_LOOP) {
-      begin(to, millis, command).send(() -> {});
-      return;
-    }
-    CommandOutbox outbox = (command.slow() == null ? others : reads).get(loop);
-    if (!outbox.tryAdd(to, millis, command)) {
-      outbox.add(begin(to, millis, command));
+      batchOf(to, List.of(command)).send(() -> {});
+    } else {
+      (slow == null ? others : reads).get(loop).add(to, command);
     }
   }
 
-  private CommandBatch begin(NodeId to, int millis, CommandBatch.Command first) {
-    boolean isLong = millis >= LONG_MILLIS;
-    return new CommandBatch(state, requests, timers, to, millis, isLong, first);
+  private CommandBatch batchOf(NodeId to, List<CommandBatch.Command> commands) {
+    return new CommandBatch(state, requests, timers, to, commands);
   }
 }

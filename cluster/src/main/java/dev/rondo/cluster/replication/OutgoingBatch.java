@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records that go to one replica as one {@link WriteMessages.Batch}. Its reply confirms them all.
- * Filled by one thread at a time, and then sent; it ends on any thread.
+ * It ends on any thread.
  */
 final class OutgoingBatch implements Requests.Outcome {
   private final ClusterState state;
@@ -24,8 +24,8 @@ final class OutgoingBatch implements Requests.Outcome {
   private final ReplicaClient client;
   private final ReplicaQueue stream;
   private final NodeId node;
-  private final List<Outgoing> groups = new ArrayList<>();
-  private final RecordRun records;
+  private final List<Outgoing> groups;
+  private final int count;
 
   /** Empty until it is sent. */
   private byte[] bytes = {};
@@ -36,25 +36,19 @@ final class OutgoingBatch implements Requests.Outcome {
       Timers timers,
       ReplicaClient client,
       ReplicaQueue stream,
-      Outgoing first) {
+      List<Outgoing> groups) {
     this.state = state;
     this.requests = requests;
     this.timers = timers;
     this.client = client;
     this.stream = stream;
     this.node = stream.node();
-    this.records = first.records().copy();
-    groups.add(first);
-  }
-
-  /** Adds records, unless they need another batch. */
-  boolean tryAdd(Outgoing group) {
-    return records.tryAdd(group.records()) && groups.add(group);
-  }
-
-  /** Whether each record is a message of its own, so that waiting for more would save nothing. */
-  boolean travelsApart() {
-    return records.isLarge();
+    this.groups = groups;
+    int records = 0;
+    for (Outgoing group : groups) {
+      records += group.records().items().size();
+    }
+    this.count = records;
   }
 
   /**
@@ -63,20 +57,34 @@ final class OutgoingBatch implements Requests.Outcome {
   void send(@Nullable OutgoingBatch before) {
     if (!state.isLive(node)) {
       failed(Requests.Failure.UNSENT); // the suspicion has ended only the requests that were open
-    } else if (travelsApart()) {
+    } else if (groups.get(0).records().isLarge()) {
       stream.ended(this, false, timers.nowNanos());
       groups.forEach(group -> group.split().forEach(this::sendAlone));
     } else {
       boolean isEncoded = before != null && before.bytes.length > 0 && before.groups.equals(groups);
-      bytes = isEncoded ? Objects.requireNonNull(before).bytes : BatchCodec.encode(records.items());
+      bytes = isEncoded ? Objects.requireNonNull(before).bytes : encode();
       requests.send(
           node,
           state.addressOf(node),
           ConnectionClass.DATA,
-          records.deadlineNanos(),
-          id -> new WriteMessages.Batch(id, records.epoch(), records.items().size(), bytes),
+          earliestDeadlineNanos(),
+          id -> new WriteMessages.Batch(id, groups.get(0).records().epoch(), count, bytes),
           this);
     }
+  }
+
+  private byte[] encode() {
+    List<BatchCodec.Item> items = new ArrayList<>(count);
+    groups.forEach(group -> items.addAll(group.records().items()));
+    return BatchCodec.encode(items);
+  }
+
+  private long earliestDeadlineNanos() {
+    long earliest = groups.get(0).records().deadlineNanos();
+    for (Outgoing group : groups) {
+      earliest += Math.min(0, group.records().deadlineNanos() - earliest);
+    }
+    return earliest;
   }
 
   private void sendAlone(Outgoing write) {
@@ -94,7 +102,7 @@ final class OutgoingBatch implements Requests.Outcome {
 
   @Override
   public void replied(Message.Reply reply) {
-    Status[] statuses = ReplicaClient.statusesIn(reply, records.items().size());
+    Status[] statuses = ReplicaClient.statusesIn(reply, count);
     stream.ended(this, areOk(statuses, 0, statuses.length), timers.nowNanos());
     int from = 0;
     for (Outgoing group : groups) {

@@ -1,14 +1,13 @@
 package dev.rondo.cluster.replication;
 
+import dev.rondo.cluster.transport.Batcher;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Records that may travel in one batch: of one epoch, with about one deadline. Not thread-safe. */
 public final class RecordRun {
   /** A replica takes about a millisecond for a full batch. */
-  private static final int MAX_RECORDS = 512;
-
-  private static final long MAX_BYTES = 256 << 10;
+  static final Batcher.Limits LIMITS = new Batcher.Limits(512, 256 << 10);
 
   /** A larger record travels alone. */
   private static final long MAX_RECORD_BYTES = 64 << 10;
@@ -26,48 +25,39 @@ public final class RecordRun {
    * @param epoch of the ring from which the replicas were taken
    */
   public RecordRun(long epoch, long deadlineNanos, BatchCodec.Item first) {
-    this(epoch, deadlineNanos, List.of(first), first.record().size());
-  }
-
-  private RecordRun(long epoch, long deadlineNanos, List<BatchCodec.Item> items, long bytes) {
     this.epoch = epoch;
     this.firstDeadlineNanos = deadlineNanos;
     this.deadlineNanos = deadlineNanos;
-    this.items.addAll(items);
-    this.bytes = bytes;
-  }
-
-  RecordRun copy() {
-    return new RecordRun(epoch, deadlineNanos, items, bytes);
+    this.bytes = first.record().size();
+    items.add(first);
   }
 
   /** Adds a record, unless it does not fit. */
   public boolean tryAdd(long itsEpoch, long itsDeadlineNanos, BatchCodec.Item item) {
     long size = item.record().size();
-    return size <= MAX_RECORD_BYTES
-        && makeRoom(itsEpoch, itsDeadlineNanos, 1, size)
-        && items.add(item);
-  }
-
-  /** Adds the records of another run, unless they do not fit. */
-  boolean tryAdd(RecordRun more) {
-    return !more.isLarge()
-        && makeRoom(more.epoch, more.deadlineNanos, more.items.size(), more.bytes)
-        && items.addAll(more.items);
-  }
-
-  private boolean makeRoom(long itsEpoch, long itsDeadlineNanos, int count, long size) {
     boolean fits =
-        !isLarge()
-            && itsEpoch == epoch
-            && items.size() + count <= MAX_RECORDS
-            && bytes + size <= MAX_BYTES
-            && Math.abs(itsDeadlineNanos - firstDeadlineNanos) <= MAX_SPREAD_NANOS;
+        size <= MAX_RECORD_BYTES
+            && takes(itsEpoch, itsDeadlineNanos - firstDeadlineNanos)
+            && LIMITS.allow(items.size() + 1, bytes + size);
     if (fits) {
+      items.add(item);
       bytes += size;
       deadlineNanos += Math.min(0, itsDeadlineNanos - deadlineNanos);
     }
     return fits;
+  }
+
+  /** Whether a later run may travel in the batch that this one begins. */
+  boolean mayShareBatchWith(RecordRun later) {
+    return !later.isLarge() && takes(later.epoch, later.deadlineNanos - deadlineNanos);
+  }
+
+  private boolean takes(long itsEpoch, long spreadNanos) {
+    return !isLarge() && itsEpoch == epoch && Math.abs(spreadNanos) <= MAX_SPREAD_NANOS;
+  }
+
+  long bytes() {
+    return bytes;
   }
 
   /** Whether it is one record that would delay others. */

@@ -1,8 +1,10 @@
 package dev.rondo.cluster.replication;
 
 import dev.rondo.cluster.NodeId;
-import java.util.Objects;
+import dev.rondo.cluster.transport.Batcher;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,11 +19,15 @@ final class ReplicaQueue {
   private final NodeId node;
   private final boolean isNear;
   private final Runnable whenAnswered;
+  private final BiFunction<ReplicaQueue, List<Outgoing>, OutgoingBatch> batchOf;
 
   /** How many shipments of the present iteration it has. */
   int shipments;
 
-  private @Nullable OutgoingBatch open;
+  private final Batcher<Outgoing> batcher =
+      new Batcher<>(
+          RecordRun.LIMITS, (first, later) -> first.records().mayShareBatchWith(later.records()));
+
   private long openedNanos;
   private boolean isAwaited;
 
@@ -37,7 +43,12 @@ final class ReplicaQueue {
   /**
    * @param isNear whether the replica is in this node's data centre
    */
-  ReplicaQueue(NodeId node, boolean isNear, Runnable whenAnswered) {
+  ReplicaQueue(
+      NodeId node,
+      boolean isNear,
+      Runnable whenAnswered,
+      BiFunction<ReplicaQueue, List<Outgoing>, OutgoingBatch> batchOf) {
+    this.batchOf = batchOf;
     this.whenAnswered = whenAnswered;
     this.isNear = isNear;
     this.node = node;
@@ -47,20 +58,25 @@ final class ReplicaQueue {
     return node;
   }
 
-  /** Adds records to the open batch; false if there is none, or they do not fit. */
-  boolean tryAdd(Outgoing group) {
-    return open != null && open.tryAdd(group);
-  }
-
-  /** Begins the next batch; none may be open. */
-  void open(OutgoingBatch batch, long nowNanos) {
-    open = batch;
+  /**
+   * Adds records to the open batch, or begins the next one.
+   *
+   * @return the batch that had no room for them, to be sent now; otherwise null
+   */
+  @Nullable OutgoingBatch add(Outgoing group, long nowNanos) {
+    boolean wasOpen = isOpen();
+    RecordRun records = group.records();
+    if (!batcher.add(group, records.items().size(), records.bytes())) {
+      return null;
+    }
+    OutgoingBatch full = wasOpen ? take(nowNanos) : null;
     openedNanos = nowNanos;
-    isAwaited |= batch.travelsApart();
+    isAwaited |= records.isLarge(); // it is a message of its own, so waiting would save nothing
+    return full;
   }
 
   boolean isOpen() {
-    return open != null;
+    return batcher.hasNext();
   }
 
   /** A reply waits for the records that were added. */
@@ -79,8 +95,7 @@ final class ReplicaQueue {
 
   /** Takes the open batch, to be sent now. */
   OutgoingBatch take(long nowNanos) {
-    OutgoingBatch batch = Objects.requireNonNull(open);
-    open = null;
+    OutgoingBatch batch = batchOf.apply(this, batcher.next());
     isAwaited = false;
     if (timed == null) {
       timedFromNanos = nowNanos;

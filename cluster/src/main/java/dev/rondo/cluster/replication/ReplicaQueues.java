@@ -144,21 +144,25 @@ public final class ReplicaQueues {
     return known != null
         ? known
         : byNode.computeIfAbsent(
-            node, id -> new ReplicaQueue(id, state.isNear(id), () -> isUnanswered = false));
+            node,
+            id ->
+                new ReplicaQueue(id, state.isNear(id), () -> isUnanswered = false, this::batchOf));
+  }
+
+  private OutgoingBatch batchOf(ReplicaQueue stream, List<Outgoing> groups) {
+    return new OutgoingBatch(state, requests, timers, client, stream, groups);
   }
 
   @GuardedBy("this")
   private void add(Outgoing group, ReplicaQueue stream, long now, List<OutgoingBatch> leaving) {
     stream.shipments++;
-    if (stream.tryAdd(group)) {
-      return;
-    }
-    if (stream.isOpen()) {
-      leaving.add(stream.take(now));
-    } else {
+    if (!stream.isOpen()) {
       open.add(stream);
     }
-    stream.open(new OutgoingBatch(state, requests, timers, client, stream, group), now);
+    OutgoingBatch full = stream.add(group, now);
+    if (full != null) {
+      leaving.add(full);
+    }
   }
 
   /** Makes streams due until enough prompt ones are, or all; first those that serve most writes. */

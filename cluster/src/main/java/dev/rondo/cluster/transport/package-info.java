@@ -7,6 +7,10 @@
  * connection lasts, messages of one {@link dev.rondo.cluster.transport.ConnectionClass} between two
  * nodes arrive in order.
  *
+ * <p>Forwarded commands, replicated records and notifications all share messages through a {@link
+ * dev.rondo.cluster.transport.Batcher} for each peer. Each use has its own limits, and its own
+ * policy of when a batch leaves.
+ *
  * <p>In this module it may use no other sub-package.
  */
 @NullMarked

@@ -3,14 +3,11 @@ package dev.rondo.server.routing.peer;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.forward.Forwarder;
+import dev.rondo.cluster.transport.Batcher;
 import dev.rondo.storage.Completion;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A queue of messages for one node. One batch is sent at a time; later messages wait for the next
@@ -18,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  * lost, and so are new messages when too many wait. Thread-safe.
  */
 public final class Outbox<T> implements Completion<byte[]> {
-  private static final int MAX_BATCH = 1000;
-  private static final int MAX_BATCH_BYTES = 256 << 10;
+  private static final Batcher.Limits LIMITS = new Batcher.Limits(1000, 256 << 10, 1);
   private static final long MAX_WAITING_BYTES = 32L << 20;
 
   private final NodeId node;
@@ -28,13 +24,7 @@ public final class Outbox<T> implements Completion<byte[]> {
   private final Runnable whenLost;
 
   @GuardedBy("this")
-  private final Queue<T> waiting = new ArrayDeque<>();
-
-  @GuardedBy("this")
-  private long waitingBytes;
-
-  @GuardedBy("this")
-  private boolean inFlight;
+  private final Batcher<T> batcher = new Batcher<>(LIMITS, (first, next) -> true);
 
   /**
    * The encoding of messages.
@@ -55,59 +45,46 @@ public final class Outbox<T> implements Completion<byte[]> {
   }
 
   public void add(T message) {
-    byte[] batch = null;
     boolean fits;
     synchronized (this) {
-      fits = waitingBytes < MAX_WAITING_BYTES;
+      fits = batcher.waitingBytes() < MAX_WAITING_BYTES;
       if (fits) {
-        waiting.add(message);
-        waitingBytes += format.bytes().applyAsInt(message);
-        batch = inFlight ? null : takeBatch();
+        batcher.add(message, 1, format.bytes().applyAsInt(message));
       }
     }
     if (fits) {
-      forward(batch);
+      sendNext();
     } else {
       whenLost.run();
     }
   }
 
-  @GuardedBy("this")
-  private byte @Nullable [] takeBatch() {
-    List<T> batch = new ArrayList<>();
-    int bytes = 0;
-    while (!waiting.isEmpty() && batch.size() < MAX_BATCH && bytes < MAX_BATCH_BYTES) {
-      T next = waiting.remove();
-      batch.add(next);
-      bytes += format.bytes().applyAsInt(next);
+  private void sendNext() {
+    List<T> batch;
+    synchronized (this) {
+      if (!batcher.hasNext()) {
+        return;
+      }
+      batch = batcher.next();
     }
-    waitingBytes -= bytes;
-    inFlight = !batch.isEmpty();
-    return inFlight ? ForwardCodec.encode(format.request().apply(batch)) : null;
-  }
-
-  private void forward(byte @Nullable [] batch) {
-    if (batch != null) {
-      forwarder.forward(node, batch, this);
-    }
+    forwarder.forward(node, ForwardCodec.encode(format.request().apply(batch)), this);
   }
 
   @Override
   public void success(byte[] nothing) {
-    next();
+    ended();
   }
 
   @Override
   public void failure(Throwable cause) {
     whenLost.run();
-    next();
+    ended();
   }
 
-  private void next() {
-    byte[] batch;
+  private void ended() {
     synchronized (this) {
-      batch = takeBatch();
+      batcher.ended();
     }
-    forward(batch);
+    sendNext();
   }
 }
