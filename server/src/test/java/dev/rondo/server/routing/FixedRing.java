@@ -1,5 +1,6 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.ClusterState;
@@ -19,6 +20,9 @@ public final class FixedRing {
 
   public final Set<NodeId> dead = new HashSet<>();
   final Set<NodeId> laggards = new HashSet<>();
+
+  /** The features that the cluster lacks, as during an upgrade. */
+  final Set<Feature> lacking = new HashSet<>();
 
   /** The nodes that warm up, are slow or stop. They accept no leases. */
   final Set<NodeId> cold = new HashSet<>();
@@ -69,6 +73,11 @@ public final class FixedRing {
     @Override
     public NodeId self() {
       return id;
+    }
+
+    @Override
+    public boolean has(Feature feature) {
+      return !lacking.contains(feature);
     }
 
     @Override

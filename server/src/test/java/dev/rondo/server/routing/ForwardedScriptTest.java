@@ -2,6 +2,7 @@ package dev.rondo.server.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.Feature;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.redis.lua.LuaState;
 import org.junit.jupiter.api.AfterEach;
@@ -36,6 +37,15 @@ final class ForwardedScriptTest {
 
     receiver.scripts.clear();
     assertThat(sender.run(call)).isEqualTo(":3\r\n");
+  }
+
+  @Test
+  void textAlwaysTravelsDuringAnUpgrade() {
+    cluster.ring.lacking.add(Feature.SCRIPTS_BY_HASH);
+
+    assertThat(sender.run(call) + sender.run(call)).isEqualTo(":1\r\n:2\r\n");
+    assertThat(cluster.network.forwarded).hasSize(2);
+    assertThat(cluster.network.forwardedBytes.get()).isGreaterThan(2L * SCRIPT.length());
   }
 
   @Test
