@@ -2,6 +2,7 @@ package dev.rondo.cluster.coordinator;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.keyspace.Level;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.SlotLeases.Lease;
@@ -46,7 +47,7 @@ record AppliedWrite<T extends @Nullable Object>(
     }
 
     boolean hasDelta() {
-      return rows.stream().anyMatch(row -> EntryDeltaCodec.isDelta(row.bytes()));
+      return Lists.any(rows, row -> EntryDeltaCodec.isDelta(row.bytes()));
     }
   }
 
@@ -68,6 +69,10 @@ record AppliedWrite<T extends @Nullable Object>(
 
   boolean isPrompt() {
     return request.mode() == WriteAdmission.Mode.LEASED_PROMPTLY;
+  }
+
+  boolean isHidden() {
+    return request.mode() == WriteAdmission.Mode.LEASED_HIDDEN;
   }
 
   private boolean flushes() {

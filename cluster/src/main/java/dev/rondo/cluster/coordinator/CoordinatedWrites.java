@@ -286,7 +286,7 @@ public final class CoordinatedWrites {
       replication.replicate(
           new AppliedWrite<>(
               AppliedWrite.Part.all(record),
-              applied.isWriteBack() ? request.in(WriteAdmission.Mode.STRICT) : request,
+              applied.isWriteBack() ? request.asWriteBack() : request,
               lease,
               isLeased(request, lease),
               open,
@@ -395,7 +395,7 @@ public final class CoordinatedWrites {
       replication.replicate(
           new AppliedWrite<>(
               part,
-              onlyWritesBack ? request.in(WriteAdmission.Mode.STRICT) : request,
+              onlyWritesBack ? request.asWriteBack() : request,
               lease,
               isLeased(request, lease),
               UnconfirmedKeys.together(ofRows),

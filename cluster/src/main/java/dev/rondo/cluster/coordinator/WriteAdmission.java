@@ -54,6 +54,11 @@ public final class WriteAdmission {
     LEASED,
     /** As LEASED, and deferred for no replica: a client may scan the copies of any. */
     LEASED_PROMPTLY,
+    /**
+     * As LEASED, for write intents and transaction records. No client sees them, so they are
+     * deferred at any load for the replicas that the majority does not need.
+     */
+    LEASED_HIDDEN,
     /** As LEASED, for the versions of another scope, which are not sent back there. */
     IMPORT,
     /** It changes nothing, and needs the replicas that a read needs. */
@@ -74,11 +79,9 @@ public final class WriteAdmission {
 
     /** A write of some keys. */
     public static Request of(List<Key> keys, Level level, long deadlineNanos) {
-      int[] slots = new int[keys.size()];
-      Arrays.setAll(slots, i -> keys.get(i).slot());
-      Arrays.sort(slots);
-      boolean isOne = slots[0] == slots[slots.length - 1];
-      return new Request(keys, isOne ? null : slots, level, Mode.SLOPPY, deadlineNanos);
+      int[] slots =
+          Key.areCrossSlot(keys) ? keys.stream().mapToInt(Key::slot).sorted().toArray() : null;
+      return new Request(keys, slots, level, Mode.SLOPPY, deadlineNanos);
     }
 
     /** A write that may use all keys. */
@@ -94,6 +97,11 @@ public final class WriteAdmission {
     /** The same in another mode. */
     public Request in(Mode other) {
       return new Request(keys, slots, level, other, deadlineNanos);
+    }
+
+    /** The same for rows that were only written back, for which no fallback node counts. */
+    Request asWriteBack() {
+      return mode == Mode.LEASED_HIDDEN ? this : in(Mode.STRICT);
     }
 
     /** A read of the same keys at one moment. */
@@ -292,6 +300,7 @@ public final class WriteAdmission {
 
     if (request.mode() == Mode.LEASED
         || request.mode() == Mode.LEASED_PROMPTLY
+        || request.mode() == Mode.LEASED_HIDDEN
         || request.mode() == Mode.IMPORT) {
       return new Decision.Refuse(cutOff);
     }

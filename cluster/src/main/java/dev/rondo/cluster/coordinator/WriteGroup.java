@@ -3,6 +3,7 @@ package dev.rondo.cluster.coordinator;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.AllOf;
 import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.peer.Placement;
 import dev.rondo.cluster.peer.SlotLeases.Lease;
@@ -105,7 +106,7 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
     }
     on(each -> each.started(live));
     int awaited = areAllLive && needsOnlyMajority() ? requirement.total() - 1 : live.size();
-    shipments.add(new Shipment(this, live, awaited));
+    shipments.add(new Shipment(this, live, awaited, Lists.all(writes, AppliedWrite::isHidden)));
   }
 
   @SuppressWarnings("GuardedBy") // the targets never change

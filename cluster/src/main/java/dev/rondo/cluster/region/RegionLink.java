@@ -95,7 +95,7 @@ final class RegionLink {
     boolean isFirst;
     synchronized (this) {
       isFirst = waiting.isEmpty();
-      waiting.add(new Shipment(export, List.of(holder), 1));
+      waiting.add(new Shipment(export, List.of(holder), 1, false));
     }
     if (isFirst) {
       iterations.execute(() -> queues.send(takeWaiting()));

@@ -31,6 +31,9 @@ final class ReplicaQueue {
   private long openedNanos;
   private boolean isAwaited;
 
+  /** Whether clients can see one of the records of the open batch. */
+  private boolean hasVisible;
+
   /** As in TCP, one batch at a time measures the round trip. */
   private volatile @Nullable OutgoingBatch timed;
 
@@ -84,19 +87,28 @@ final class ReplicaQueue {
     isAwaited = true;
   }
 
+  /** Clients can see the records that were added, so only a busy node defers them. */
+  void addedVisible(boolean isBusy) {
+    hasVisible = true;
+    isAwaited |= !isBusy;
+  }
+
   /** Commands of the replica have arrived, or with a negative number ended. */
   void forwarded(int commands) {
     forwarded.addAndGet(commands);
   }
 
   boolean isDue(long nowNanos) {
-    return isAwaited || nowNanos - openedNanos >= DEFERRAL_NANOS || forwarded.get() > 0;
+    return isAwaited
+        || nowNanos - openedNanos >= DEFERRAL_NANOS
+        || (hasVisible && forwarded.get() > 0);
   }
 
   /** Takes the open batch, to be sent now. */
   OutgoingBatch take(long nowNanos) {
     OutgoingBatch batch = batchOf.apply(this, batcher.next());
     isAwaited = false;
+    hasVisible = false;
     if (timed == null) {
       timedFromNanos = nowNanos;
       timed = batch;

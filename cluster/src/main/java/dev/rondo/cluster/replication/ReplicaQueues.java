@@ -22,12 +22,16 @@ import java.util.concurrent.ConcurrentHashMap;
  * which get fewer and larger batches. A batch leaves on the connection of the loop that sends it,
  * so it may overtake that of another loop; see {@link EarlyRecords}.
  *
+ * <p>Write intents and transaction records are <i>hidden</i>: no client sees them. They are
+ * deferred at any load, so the last replica usually gets them in one batch with the transaction's
+ * effects.
+ *
  * <p>Thread-safe; a loop takes the lock once for an iteration.
  *
- * <p>A replica is relied on only if it is in the same data centre, and confirms within 10 ms.
- * Nothing is deferred for a node whose forwarded commands are open, because its clients scan and
- * count its own copies. Neither are writes at other levels, without a lease, or of slots that move
- * or are not up to date.
+ * <p>A replica is relied on only if it is in the same data centre, and confirms within 10 ms. Only
+ * hidden records are deferred for a node whose forwarded commands are open, because its clients
+ * scan and count its own copies. Nothing is deferred of writes at other levels, without a lease, or
+ * of slots that move or are not up to date.
  *
  * <p>The cost: the last copy is up to 20 ms late. If the coordinator crashes meanwhile, read repair
  * or anti-entropy brings it. When the chosen replica stops, the writes in flight wait as long for
@@ -47,8 +51,9 @@ public final class ReplicaQueues {
    * Records with their receivers.
    *
    * @param awaited how many of the replicas must get them at once
+   * @param isHidden whether no client can see them
    */
-  public record Shipment(Outgoing group, List<NodeId> replicas, int awaited) {}
+  public record Shipment(Outgoing group, List<NodeId> replicas, int awaited, boolean isHidden) {}
 
   private final ClusterState state;
   private final Requests requests;
@@ -114,7 +119,11 @@ public final class ReplicaQueues {
     int writes = 0;
     for (Shipment shipment : shipments) {
       for (NodeId replica : shipment.replicas()) {
-        add(shipment.group(), streamOf(replica), now, leaving);
+        ReplicaQueue stream = streamOf(replica);
+        add(shipment.group(), stream, now, leaving);
+        if (!shipment.isHidden()) {
+          stream.addedVisible(isBusy);
+        }
       }
       writes += shipment.group().records().items().size();
     }
@@ -125,13 +134,15 @@ public final class ReplicaQueues {
     if (writes > 0) {
       isUnanswered = true;
     }
-    if (isBusy) {
-      shipments.forEach(shipment -> awaitQuorum(shipment, now));
+    for (Shipment shipment : shipments) {
+      if (isBusy || shipment.isHidden()) {
+        awaitQuorum(shipment, now);
+      }
     }
     for (Iterator<ReplicaQueue> each = open.iterator(); each.hasNext(); ) {
       ReplicaQueue stream = each.next();
       stream.shipments = 0;
-      if (!isBusy || stream.isDue(now)) {
+      if (stream.isDue(now)) {
         leaving.add(stream.take(now));
         each.remove();
       }
@@ -186,8 +197,8 @@ public final class ReplicaQueues {
   }
 
   /**
-   * Defers nothing for a node until its commands are answered: their clients scan and count the
-   * copies of that node.
+   * Defers only hidden records for a node until its commands are answered: their clients scan and
+   * count the copies of that node.
    *
    * @return must get the replies instead of {@code replyTo}
    */

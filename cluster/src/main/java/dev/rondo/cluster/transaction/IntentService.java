@@ -89,7 +89,9 @@ final class IntentService {
       List<UsedKey> group,
       KeyLocks.@Nullable KeyLock earlier,
       Completion<Done> done) {
-    WriteAdmission.Request request = requestOf(asked.lockOwner(), group, asked.keys().size());
+    WriteAdmission.Request request =
+        requestOf(asked.lockOwner(), group, asked.keys().size())
+            .in(WriteAdmission.Mode.LEASED_HIDDEN);
     if (writes.hasToWait(request)) {
       done.failure(ClusterException.unavailable("a slot's lease was not granted in time"));
       return;
@@ -187,7 +189,6 @@ final class IntentService {
 
   private WriteAdmission.Request requestOf(LockOwner lockOwner, List<UsedKey> group, int allKeys) {
     long deadlineNanos = deadlines.of(allKeys, UsedKey.bytesOf(group));
-    return WriteAdmission.Request.of(UsedKey.keysOf(group), lockOwner.level(), deadlineNanos)
-        .in(WriteAdmission.Mode.LEASED);
+    return WriteAdmission.Request.of(UsedKey.keysOf(group), lockOwner.level(), deadlineNanos);
   }
 }

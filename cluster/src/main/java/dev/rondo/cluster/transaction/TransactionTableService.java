@@ -193,7 +193,7 @@ final class TransactionTableService {
 
     coordinated.update(
         new WriteAdmission.Request(
-            List.of(key), null, level, WriteAdmission.Mode.LEASED, deadlines.of(0, bytes)),
+            List.of(key), null, level, WriteAdmission.Mode.LEASED_HIDDEN, deadlines.of(0, bytes)),
         (current, nowMillis) -> {
           ElementEdits edits = new ElementEdits();
           return Change.edit(

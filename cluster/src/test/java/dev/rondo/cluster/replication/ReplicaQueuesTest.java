@@ -72,7 +72,11 @@ final class ReplicaQueuesTest {
             failed.add(key);
           }
         };
-    return new Shipment(new Write(run, result), List.of(replicas), 1);
+    return new Shipment(new Write(run, result), List.of(replicas), 1, false);
+  }
+
+  private static Shipment hidden(Shipment write) {
+    return new Shipment(write.group(), write.replicas(), write.awaited(), true);
   }
 
   private List<String> send(Shipment... iteration) {
@@ -103,6 +107,18 @@ final class ReplicaQueuesTest {
 
     assertThat(pass(1)).containsExactly("C [a, b]");
     assertThat(streams.defersAny()).isFalse();
+  }
+
+  @Test
+  void hiddenRecordsWaitForTheNextVisibleOneAtAnyLoad() {
+    pass(1000);
+    pass(PERIOD_MILLIS);
+    var unused = streams.whileAnswering(C, 1, reply -> {});
+
+    assertThat(send(hidden(write("intent", B, C)))).containsExactly("B [intent]");
+    assertThat(send(write("effect", B, C))).containsExactly("C [intent, effect]", "B [effect]");
+    assertThat(send(hidden(write("removal", B, C)))).containsExactly("B [removal]");
+    assertThat(pass(DEFERRAL_MILLIS)).containsExactly("C [removal]");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.rondo.server.simulation;
 
+import static dev.rondo.server.simulation.CommitScene.scenes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.simulation.Seeds;
@@ -86,6 +87,32 @@ final class CommitCostSimulationTest {
           SoftAssertions all = new SoftAssertions();
           ROWS.forEach(row -> measure(s, row, all));
           all.assertAll();
+        });
+  }
+
+  /**
+   * Intents and the record need a majority, and the effects go to all. So one replica gets three
+   * batches and the other one, and each batch is a write of its receiver's log.
+   */
+  @Test
+  void transactionOfOneSlotReachesItsLastReplicaInOneBatch() {
+    scenes(
+        s -> {
+          s.evenLinks(1);
+          List<Message> sent = new ArrayList<>();
+          s.cluster.network.addTap((from, to, connectionClass, message) -> sent.add(message));
+          for (SimMember client : List.of(s.a, s.b, s.c)) {
+            String like = "MULTI; SADD %slikers %s; HINCRBY %1$scounts likes 1; EXEC";
+            String post = s.keyOf(s.a);
+            s.reply(client, like, post, "first"); // A learns how promptly its replicas answer
+            s.pass(IDLE_MILLIS);
+            sent.clear();
+
+            assertThat(s.reply(client, like, post, "second")).isEqualTo("1, 2");
+            s.pass(5 * HOP_MILLIS);
+
+            assertThat(sent).filteredOn(WriteMessages.Batch.class::isInstance).hasSize(4);
+          }
         });
   }
 

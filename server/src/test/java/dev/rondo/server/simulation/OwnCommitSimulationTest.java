@@ -93,11 +93,14 @@ final class OwnCommitSimulationTest {
             if (tracks) {
               client.track();
             }
-            CompletableFuture<Boolean> hasIntent =
-                s.begin(client, write.line).thenApply(ok -> s.hasIntent(write.at, write.y));
-            s.until("the reply", hasIntent::isDone);
-            assertThat(hasIntent.join() && tracks).as("%s", write).isFalse();
-            assertThat(hasIntent.join() || tracks || write.at == s.c).as("%s", write).isTrue();
+            CompletableFuture<Boolean> hasEffect =
+                s.begin(client, write.line)
+                    .thenApply(ok -> write.at.applied(CommitScene.key(write.y)))
+                    .thenApply(row -> row != null && !row.isTombstone());
+            s.until("the reply", hasEffect::isDone);
+            if (tracks || write.at == s.a) {
+              assertThat(hasEffect.join()).as("%s", write).isEqualTo(tracks);
+            }
           });
     }
   }
