@@ -55,7 +55,7 @@ final class FlushSweep {
 
   /** Begins the next database, or retries one that has failed. Called by one thread. */
   void tick() {
-    if (!isRunning) {
+    if (!isRunning && !isDone()) {
       due.keySet().stream().findFirst().ifPresent(this::begin);
     }
   }

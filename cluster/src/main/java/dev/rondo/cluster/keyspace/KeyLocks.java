@@ -160,6 +160,10 @@ public final class KeyLocks {
     Line(Key key) {
       this.key = key;
     }
+
+    boolean isUnwanted() {
+      return requests.isEmpty() && lockOwners.isEmpty() && running.isEmpty();
+    }
   }
 
   private final Supplier<Age> now;
@@ -241,6 +245,10 @@ public final class KeyLocks {
         line = Objects.requireNonNull(lines.get(key));
         line.owner = null;
         if (line.isPassing) {
+          return;
+        }
+        if (line.isUnwanted()) {
+          remove(line);
           return;
         }
         line.isPassing = true;
@@ -427,10 +435,16 @@ public final class KeyLocks {
     }
     line.isPassing = !next.isEmpty();
     if (!line.isPassing && line.owner == null && line.running.isEmpty()) {
-      lines.remove(line.key);
-      awaited.remove(line);
+      remove(line);
     }
     return next;
+  }
+
+  private synchronized void remove(Line line) {
+    lines.remove(line.key);
+    if (!awaited.isEmpty()) { // the first hash of an object costs a call of the JVM
+      awaited.remove(line);
+    }
   }
 
   private static void answer(

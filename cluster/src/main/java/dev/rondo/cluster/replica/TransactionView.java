@@ -234,6 +234,9 @@ final class TransactionView implements Transaction.View {
       throw ended;
     }
     check(key, write.hasEffect());
+    if (write.isWriteBack() && !write.isWriteBackForReply()) {
+      used.remove(key); // setting or ending its intent has written the row back
+    }
     checkIntent(key, write.basis());
     if (changed != null) {
       changed.add(key, write);

@@ -152,10 +152,12 @@ final class Holdings {
       synchronized (this) {
         exports.values().forEach(export -> export.row().close());
         exports.clear();
-        open = new LinkedHashMap<>(intents);
+        open = intents.isEmpty() ? Map.of() : new LinkedHashMap<>(intents);
         intents.clear();
       }
-      KeyGroups.grouped(List.copyOf(open.keySet()), open::get).forEach(abandoned);
+      if (!open.isEmpty()) {
+        KeyGroups.grouped(List.copyOf(open.keySet()), open::get).forEach(abandoned);
+      }
       lock.close();
     }
   }

@@ -7,6 +7,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -88,17 +89,17 @@ public final class Key {
 
   /** Whether the keys are in more than one slot. */
   public static boolean areCrossSlot(Collection<Key> keys) {
-    return areCrossSlot(keys, key -> key);
+    if (keys.size() < 2) {
+      return false;
+    }
+    return areCrossSlot(keys instanceof List<Key> list ? list : List.copyOf(keys), key -> key);
   }
 
   /** Whether the keys of some items are in more than one slot. */
-  public static <I> boolean areCrossSlot(Collection<I> items, Function<I, Key> key) {
-    if (items.size() < 2) {
-      return false;
-    }
-    int first = key.apply(items.iterator().next()).slot();
-    for (I item : items) {
-      if (key.apply(item).slot() != first) {
+  public static <I> boolean areCrossSlot(List<I> items, Function<I, Key> key) {
+    int first = items.size() < 2 ? 0 : key.apply(items.get(0)).slot();
+    for (int i = 1; i < items.size(); i++) {
+      if (key.apply(items.get(i)).slot() != first) {
         return true;
       }
     }

@@ -60,6 +60,10 @@ final class StagedRows implements StoreTransaction.Rows {
   private final List<BatchOperation> operations = new ArrayList<>();
   private @Nullable BitSet emptied;
   private DatabaseMap map;
+
+  /** So many operations are in the two counts, which few transactions ask for. */
+  private int counted;
+
   private boolean mapChanged;
   private boolean flushed;
 
@@ -97,8 +101,6 @@ final class StagedRows implements StoreTransaction.Rows {
       base.admit(change);
       operations.add(change);
       changed.put(physical, change.after());
-      rowsAdded.merge(physical.database(), (long) change.rowsAdded(), Long::sum);
-      liveAdded.merge(physical.database(), (long) change.liveAdded(), Long::sum);
     }
     return outcome.result();
   }
@@ -147,7 +149,17 @@ final class StagedRows implements StoreTransaction.Rows {
     return mine != null ? mine : base.row(physical);
   }
 
+  private void count() {
+    for (; counted < operations.size(); counted++) {
+      if (operations.get(counted) instanceof RowChange change) {
+        rowsAdded.merge(change.key().database(), (long) change.rowsAdded(), Long::sum);
+        liveAdded.merge(change.key().database(), (long) change.liveAdded(), Long::sum);
+      }
+    }
+  }
+
   private long rows(int id) {
+    count();
     return base.rows(id) + rowsAdded.getOrDefault(id, 0L);
   }
 
@@ -220,6 +232,7 @@ final class StagedRows implements StoreTransaction.Rows {
   @Override
   public long size(int database) {
     int id = map.physical(database);
+    count();
     return base.live(id) + liveAdded.getOrDefault(id, 0L);
   }
 

@@ -2,6 +2,7 @@ package dev.rondo.storage.threads;
 
 import dev.rondo.storage.StoreException;
 import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -170,8 +171,13 @@ public final class PlatformThreads implements StoreThreads {
 
   @Override
   public long cpuNanosOfThread() {
-    long nanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+    long nanos = CpuClock.THREADS.getCurrentThreadCpuTime();
     return nanos < 0 ? System.nanoTime() : nanos; // the JVM may not measure it
+  }
+
+  /** Finds the bean at its first use, because that would delay the start. */
+  private static final class CpuClock {
+    static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
   }
 
   /** Waits until a thread has ended, even if the calling one is interrupted meanwhile. */
