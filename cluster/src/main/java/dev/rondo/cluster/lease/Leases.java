@@ -163,18 +163,33 @@ public final class Leases implements SlotLeases {
 
   @Override
   public @Nullable Lease held(int slot) {
+    long now = nanoClock.getAsLong();
+    return heldAt(slot, now, clock.machineOffsetNanos(now));
+  }
+
+  @Override
+  public IntPredicate heldNow() {
+    long now = nanoClock.getAsLong();
+    long machineOffsetNanos = clock.machineOffsetNanos(now);
+    return slot -> heldAt(slot, now, machineOffsetNanos) != null;
+  }
+
+  private @Nullable Lease heldAt(int slot, long now, long machineOffsetNanos) {
     HeldLeases.Round round = states.round(slot);
     return round != null
-            && isValid(round, nanoClock.getAsLong())
+            && isValid(round, now, machineOffsetNanos)
             && term(slot) <= round.lease().number()
         ? round.lease()
         : null;
   }
 
   private boolean isValid(HeldLeases.@Nullable Round round, long now) {
-    return round != null
-        && now - round.fromNanos() < LeaseTimes.HELD_NANOS
-        && Math.abs(clock.machineOffsetNanos(now) - round.machineOffsetNanos()) < SUSPENDED_NANOS;
+    return round != null && isValid(round, now, clock.machineOffsetNanos(now));
+  }
+
+  private static boolean isValid(HeldLeases.Round round, long now, long machineOffsetNanos) {
+    return now - round.fromNanos() < LeaseTimes.HELD_NANOS
+        && Math.abs(machineOffsetNanos - round.machineOffsetNanos()) < SUSPENDED_NANOS;
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.rondo.cluster.peer;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.key.Key;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,6 +92,14 @@ public interface SlotLeases {
 
   /** The lease of a slot, if this node holds it now; otherwise null. */
   @Nullable Lease held(int slot);
+
+  /**
+   * Tells whether this node {@linkplain #held holds} the lease of a slot at the time of this call.
+   * For many slots that is faster, because the clocks are read once.
+   */
+  default IntPredicate heldNow() {
+    return slot -> held(slot) != null;
+  }
 
   /** As {@link #held}; null also if another node may have held it since an earlier lease. */
   default @Nullable Lease renewed(int slot, Lease earlier) {

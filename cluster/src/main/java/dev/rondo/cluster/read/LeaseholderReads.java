@@ -12,9 +12,12 @@ import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.UnconfirmedKeys;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.StoreTransaction.Held;
 import dev.rondo.storage.version.WriteIntent;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,10 +77,55 @@ public final class LeaseholderReads {
     new Read(request, done).writeBack();
   }
 
+  /** See {@link Reads#readAtOnce}. It makes the checks of a single read, in the same order. */
+  @Nullable Held[] readAtOnce(List<Key> keys, IntPredicate mayAnswer, boolean isSerial) {
+    long[] terms = new long[keys.size()];
+    @Nullable StoredRow[] stored = new StoredRow[keys.size()];
+    for (int i = 0; i < stored.length; i++) {
+      Key key = keys.get(i);
+      terms[i] = leases.term(key.slot());
+      // a write that is open may have begun before the reader locked the key, so it must not be
+      // missed
+      boolean isQuiet = mayAnswer.test(key.slot()) && !unconfirmed.isListed(key);
+      stored[i] = isQuiet ? local.store().readInMemory(key) : null;
+    }
+    // checked after the reads: this process may have paused before them
+    IntPredicate isHeld = leases.heldNow();
+    @Nullable Held[] rows = new Held[keys.size()];
+    for (int i = 0; i < rows.length; i++) {
+      Key key = keys.get(i);
+      StoredRow row = stored[i];
+      Entry entry = row == null ? null : row.entryOrNull();
+      if (row != null
+          && isHeld.test(key.slot())
+          && !hasIntent(entry)
+          && isFinalIn(terms[i], key.slot(), entry, isSerial)
+          && !unconfirmed.isListed(key)
+          && leases.term(key.slot()) == terms[i]) {
+        rows[i] = Held.pinning(entry);
+      }
+    }
+    return rows;
+  }
+
+  private boolean hasIntent(@Nullable Entry stored) {
+    return stored != null && state.intentOf(stored.version()) != null;
+  }
+
+  /** Whether a row, or its absence, needs no write-back in a term: rules 5 and 12. */
+  private boolean isFinalIn(long term, int slot, @Nullable Entry stored, boolean isSerial) {
+    // like a missing row, a row of other scopes has no ballot
+    if (stored == null || stored.version().isForeignTo(state.leasedActor())) {
+      return leases.isUpToDate(slot) && !missingRows.needTombstone(slot, isSerial);
+    }
+    return stored.version().isOfTerm(state.leasedActor(), leases.lowestFinalBallot(slot, term));
+  }
+
   /** See {@link Reads#ageNanos}. */
   long ageNanos(List<Key> keys) {
+    IntPredicate isHeld = leases.heldNow();
     for (Key key : keys) {
-      if (leases.held(key.slot()) == null || unconfirmed.isListed(key)) {
+      if (!isHeld.test(key.slot()) || unconfirmed.isListed(key)) {
         return 0;
       }
     }
@@ -120,11 +168,9 @@ public final class LeaseholderReads {
       // checked after the read: this process may have paused before it
       if (leases.held(request.slot()) == null) {
         done.failure(new LeaseEndedException());
-      } else if (stored != null
-          && state.intentOf(stored.version()) != null
-          && !hasIntentSinceStart(stored)) {
+      } else if (stored != null && hasIntent(stored) && !hasIntentSinceStart(stored)) {
         atIntent(stored);
-      } else if (stored == null ? !isAbsenceCertain() : !isFinal(stored)) {
+      } else if (!isFinal(stored)) {
         writeBack();
       } else if (unconfirmed.isListed(request.key())) {
         awaitMajority(stored == null ? null : stored.owned());
@@ -162,30 +208,20 @@ public final class LeaseholderReads {
       return stored.version().isOfTerm(state.leasedActor(), term);
     }
 
-    private boolean isFinal(Entry stored) {
-      if (stored.version().isForeignTo(state.leasedActor())) {
-        return isAbsenceCertain() || term == checkedTerm; // like a missing row, it has no ballot
-      }
-      return isOfTerm(stored)
-          || hasOnlyChangedInRegions(stored)
-          || stored
-              .version()
-              .isOfTerm(state.leasedActor(), leases.lowestFinalBallot(request.slot(), term));
+    private boolean isFinal(@Nullable Entry stored) {
+      return isFinalIn(term, request.slot(), stored, request.isFinal())
+          || (stored != null && term == checkedTerm && mayFollowWriteBack(stored));
     }
 
     /**
-     * Whether this read has written the row back, and LOCAL writes have followed. They are
-     * concurrent with it, and could follow each further write-back.
+     * Whether a row that this read has written back is final without a ballot of the term as its
+     * latest event. A row of other scopes gets no ballot. LOCAL writes are concurrent with the
+     * read, and could follow each further write-back.
      */
-    private boolean hasOnlyChangedInRegions(Entry stored) {
-      return term == checkedTerm
-          && state.hasRegions()
-          && stored.version().clock().counterOf(state.leasedActor()) >= term;
-    }
-
-    private boolean isAbsenceCertain() {
-      return leases.isUpToDate(request.slot())
-          && !missingRows.needTombstone(request.slot(), request.isFinal());
+    private boolean mayFollowWriteBack(Entry stored) {
+      return stored.version().isForeignTo(state.leasedActor())
+          || (state.hasRegions()
+              && stored.version().clock().counterOf(state.leasedActor()) >= term);
     }
 
     private void awaitMajority(@Nullable Entry stored) {

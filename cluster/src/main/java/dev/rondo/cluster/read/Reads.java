@@ -23,6 +23,7 @@ import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.StoreTransaction.Held;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -124,6 +125,26 @@ public final class Reads {
   public void read(Request request, Completion<@Nullable Entry> done) {
     extraReads.earn();
     new Read(request, leases != SlotLeases.NONE, unlessDisputed(done)).attempt();
+  }
+
+  /**
+   * Reads those of some keys that this node can answer at once as their leaseholder, with their
+   * contents. The caller closes the rows.
+   *
+   * @return a row for each key; null for one that needs a {@link #read}
+   */
+  public @Nullable Held[] readAtOnce(List<Key> keys, Level level) {
+    leases.prefetch(keys);
+    local.store().prefetch(keys, true);
+    return local.barrier() != null || local.expiryDoubt().exists()
+        ? new Held[keys.size()]
+        : leaseholder.readAtOnce(keys, slot -> mayAnswerAlone(level, slot), level.isSerial());
+  }
+
+  private boolean mayAnswerAlone(Level level, int slot) {
+    return !state.awaitsOtherRegions()
+        && leases.term(slot) != SlotLeases.NO_TERM
+        && state.isAnsweredByLeaseholder(level, state.replicas(slot));
   }
 
   /**
@@ -249,10 +270,7 @@ public final class Reads {
     }
 
     private void begin() {
-      if (usesLeases
-          && !state.awaitsOtherRegions()
-          && leases.term(request.slot()) != SlotLeases.NO_TERM
-          && state.isAnsweredByLeaseholder(request.level(), state.replicas(request.slot()))) {
+      if (usesLeases && mayAnswerAlone(request.level(), request.slot())) {
         // the lease may have ended, or another node may be able to read what this one cannot
         leaseholder.read(
             request, Completions.orElseOn(Throwable.class, done, this::failedAsLeaseholder));

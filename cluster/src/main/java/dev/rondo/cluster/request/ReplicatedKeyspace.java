@@ -54,7 +54,7 @@ import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.version.RowVersion;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -332,9 +332,15 @@ public final class ReplicatedKeyspace implements Keyspace {
     if (keys instanceof Set<Key> set) {
       return List.copyOf(set);
     }
-    Set<Key> distinct = new LinkedHashSet<>();
-    keys.forEach(distinct::add);
-    return List.copyOf(distinct);
+    int expected = keys instanceof Collection<Key> all ? all.size() : 0;
+    Set<Key> seen = new HashSet<>(2 * expected);
+    List<Key> distinct = new ArrayList<>(expected);
+    for (Key key : keys) {
+      if (seen.add(key)) {
+        distinct.add(key);
+      }
+    }
+    return distinct;
   }
 
   @Override

@@ -78,7 +78,8 @@ public final class LocalTransaction implements OpenTransaction {
   @Override
   public ScratchView newView() {
     closeView();
-    view = new ScratchView(replica, replica.store().actor(), this::read, keyspace, host, nowMillis);
+    view =
+        new ScratchView(replica, replica.store().actor(), this::read, keyspace, host, 0, nowMillis);
     return view;
   }
 

@@ -69,13 +69,13 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
   private final Set<Integer> flushed = new LinkedHashSet<>();
 
   /** The copies by their real keys. */
-  private final Map<Key, ScratchKey> keys = new LinkedHashMap<>();
+  private final Map<Key, ScratchKey> keys;
 
   /** The net change in the key count of each real database. */
   private final Map<Integer, Long> added = new HashMap<>();
 
   /** Copies that were only read when they were made, the oldest first. */
-  private final Deque<ScratchKey> read = new ArrayDeque<>();
+  private final Deque<ScratchKey> read;
 
   private long readBytes;
 
@@ -102,7 +102,10 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
       Source source,
       Keyspace keyspace,
       OpenTransaction.Host host,
+      int expectedKeys,
       long nowMillis) {
+    this.keys = new LinkedHashMap<>(2 * expectedKeys);
+    this.read = new ArrayDeque<>(expectedKeys);
     this.versions = versions;
     this.actor = actor;
     this.memory = new ScratchMemory(host::reserve);

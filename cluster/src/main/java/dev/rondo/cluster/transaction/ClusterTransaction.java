@@ -85,7 +85,7 @@ final class ClusterTransaction implements OpenTransaction {
   private void beginAttempt(Completion<Done> done) {
     Attempt attempt = attempts.begin(spec, age, client);
     Inputs.Way way = new Inputs.Way(retries.locks(), spec.asWriter(), !spec.isScript());
-    Current next = new Current(attempt, attempts.inputsOf(attempt, way, host));
+    Current next = new Current(attempt, attempts.inputsOf(attempt, knownKeys(), way, host));
     current = next;
     if (isClosed) {
       endAttempt();
@@ -144,6 +144,7 @@ final class ClusterTransaction implements OpenTransaction {
             attempt.inputs,
             keyspace,
             host,
+            knownKeys(),
             Objects.requireNonNull(attempt.time).millis());
     attempt.view = view;
     RetryGuard other = attempts.otherAttempt(spec.work(), spec.keys());

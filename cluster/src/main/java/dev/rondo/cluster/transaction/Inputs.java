@@ -20,7 +20,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.StoreTransaction.Held;
 import dev.rondo.storage.tree.PageImport;
-import dev.rondo.storage.version.VectorClock;
+import dev.rondo.storage.version.RowVersion;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -46,6 +46,19 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
    */
   record Way(boolean locks, boolean asWriter, boolean keepsRows) {}
 
+  /** A key that was read. */
+  private static final class Input {
+    /** As it was first read. */
+    final RowVersion version;
+
+    /** Null once the view has taken it. */
+    @Nullable Held row;
+
+    Input(RowVersion version) {
+      this.version = version;
+    }
+  }
+
   private final Replica local;
   private final SlotLeases leases;
   private final Leaseholders leaseholders;
@@ -55,10 +68,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   private final LongPredicate isOlderThanAttempt;
 
   @GuardedBy("this")
-  private final Map<Key, Held> rows = new LinkedHashMap<>();
-
-  @GuardedBy("this")
-  private final Map<Key, VectorClock> versions = new LinkedHashMap<>();
+  private final Map<Key, Input> inputs;
 
   /** The keys that were read without a lease. */
   @GuardedBy("this")
@@ -90,13 +100,18 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   /** EXEC and {@code redis.pcall} swallow exceptions, so the first is kept. */
   private volatile @Nullable RuntimeException obstacle;
 
+  /**
+   * @param keys how many are expected
+   */
   Inputs(
+      int keys,
       Replica local,
       SlotLeases leases,
       Leaseholders leaseholders,
       Attempt attempt,
       Way way,
       OpenTransaction.Host host) {
+    this.inputs = new LinkedHashMap<>(2 * keys);
     this.local = local;
     this.leases = leases;
     this.leaseholders = leaseholders;
@@ -111,7 +126,9 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   void fetch(Collection<Key> keys, Completion<Done> done) {
     List<Key> missing = new ArrayList<>(keys);
     synchronized (this) {
-      missing.removeIf(versions::containsKey);
+      if (!inputs.isEmpty()) {
+        missing.removeIf(inputs::containsKey);
+      }
     }
     fetch(missing, false, done);
   }
@@ -275,16 +292,21 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
       Key key = keys.get(i);
       Held row = found.rows().get(i);
       Entry entry = row.entry();
-      VectorClock version = Entry.versionOf(entry).changes();
-      VectorClock earlier = versions.putIfAbsent(key, version);
+      Input read = new Input(Entry.versionOf(entry));
+      Input earlier = inputs.putIfAbsent(key, read);
       if (!found.isLeased()) {
         unleased.add(key);
       }
-      isSame &= earlier == null || earlier.equals(version) || unleased.contains(key);
+      isSame &=
+          earlier == null
+              || earlier.version.changes().equals(read.version.changes())
+              || unleased.contains(key);
       if (entry != null && !entry.isTombstone()) {
         firstEndMillis = Math.min(firstEndMillis, entry.firstEndMillis());
       }
-      Held unused = isClosed ? row : rows.put(key, row);
+      Input input = earlier == null ? read : earlier;
+      Held unused = isClosed ? row : input.row;
+      input.row = isClosed ? null : row;
       if (unused != null) {
         unused.close();
       }
@@ -307,20 +329,26 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   }
 
   private synchronized @Nullable Held take(Key key, boolean needsElements) {
-    Held row = rows.get(key);
-    if (row == null || (needsElements && isUnloaded(row))) {
+    Input input = inputs.get(key);
+    Held row = input == null ? null : input.row;
+    if (input == null || row == null || (needsElements && isUnloaded(row))) {
       return null;
     }
-    return way.keepsRows() ? Held.of(row.entry()) : rows.remove(key);
+    if (way.keepsRows()) {
+      return Held.of(row.entry());
+    }
+    input.row = null;
+    return row;
   }
 
   /** The first time the contents of one key, which is enough for most work; then those of all. */
   private synchronized List<Key> toFetch(Key key) {
     Set<Key> wanted = new LinkedHashSet<>(List.of(key));
-    if (rows.containsKey(key)) {
-      rows.forEach(
-          (other, row) -> {
-            if (hasLoaded && way.keepsRows() && isUnloaded(row)) {
+    Input own = inputs.get(key);
+    if (own != null && own.row != null) {
+      inputs.forEach(
+          (other, input) -> {
+            if (hasLoaded && way.keepsRows() && input.row != null && isUnloaded(input.row)) {
               wanted.add(other);
             }
           });
@@ -390,8 +418,11 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
 
   /** The versions of all keys that were read, without their expiries. */
   synchronized List<UsedKey> versions() {
-    return versions.entrySet().stream()
-        .map(each -> new UsedKey(each.getKey(), each.getValue(), Entry.NO_EXPIRY, List.of()))
+    return inputs.entrySet().stream()
+        .map(
+            each ->
+                new UsedKey(
+                    each.getKey(), each.getValue().version.changes(), Entry.NO_EXPIRY, List.of()))
         .toList();
   }
 
@@ -422,8 +453,8 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   /** The size of the contents that are loaded. */
   synchronized long weightBytes() {
     long bytes = 0;
-    for (Held row : rows.values()) {
-      Entry entry = row.entry();
+    for (Input input : inputs.values()) {
+      Entry entry = input.row == null ? null : input.row.entry();
       bytes += entry == null || !entry.isLoaded() ? 0 : entry.elements().weightBytes();
     }
     return bytes;
@@ -432,7 +463,11 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   @Override
   public synchronized void close() {
     isClosed = true;
-    rows.values().forEach(Held::close);
-    rows.clear();
+    for (Input input : inputs.values()) {
+      if (input.row != null) {
+        input.row.close();
+        input.row = null;
+      }
+    }
   }
 }

@@ -24,10 +24,10 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.StoreTransaction.Held;
 import dev.rondo.storage.tree.PageExport;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -112,13 +112,19 @@ final class KeyService {
         done);
   }
 
-  /** The reads of one request. */
+  /** The reads of one request. Usually all rows can be read at once; the others follow. */
   private final class Reading {
     private final LeaseholderRequest.Read read;
+    private final List<Key> keys;
+    private final Level level;
     private final long deadlineNanos;
 
+    /** In the order of the keys; null until a row is read. */
     @GuardedBy("this")
-    private final Map<Key, Held> rows;
+    private final @Nullable Held[] rows;
+
+    /** The indexes of the keys that could not be read at once. */
+    private final List<Integer> rest = new ArrayList<>(0);
 
     @GuardedBy("this")
     private boolean isLeased = true;
@@ -128,17 +134,29 @@ final class KeyService {
 
     Reading(LeaseholderRequest.Read read) {
       this.read = read;
-      this.rows = new HashMap<>(2 * read.keys().size());
-      this.deadlineNanos = deadlines.of(read.keys().size(), 0);
+      this.keys = read.keys();
+      this.level = read.lockOwner().level();
+      this.deadlineNanos = deadlines.of(keys.size(), 0);
+      boolean needsRegions = read.asWriter() && state.spansRegions(level);
+      this.rows = needsRegions ? new Held[keys.size()] : reads.readAtOnce(keys, level);
+      for (int i = 0; i < rows.length; i++) {
+        if (rows[i] == null || (read.asWriter() && hasExpired(rows[i].entry()))) {
+          rest.add(i);
+        }
+      }
+    }
+
+    private boolean hasExpired(@Nullable Entry entry) {
+      return entry != null && !entry.isTombstone() && !entry.isLive(local.nowMillis());
     }
 
     void start(Completion<Rows> done) {
-      List<Key> keys = read.keys();
-      if (read.asWriter()) {
-        readEach(KeyGroups.byCoordinator(state, keys, key -> key), this::asWriter, done);
+      if (rest.isEmpty()) {
+        done.success(result(keys.size() == 1));
+      } else if (read.asWriter()) {
+        readEach(KeyGroups.byCoordinator(state, rest, keys::get), this::asWriter, done);
       } else {
-        local.store().prefetch(keys, true);
-        readEach(keys, this::asReader, done);
+        readEach(rest, this::asReader, done);
       }
     }
 
@@ -149,23 +167,22 @@ final class KeyService {
           KeyGroups.KEYS_AT_ONCE,
           step,
           Completions.of(
-              all -> done.success(result(groups.size() == 1)),
+              all -> done.success(result(groups.size() == 1 && rest.size() == keys.size())),
               cause -> {
                 discard();
                 done.failure(cause);
               }));
     }
 
-    private void asWriter(List<Key> keys, Completion<Done> done) {
-
+    private void asWriter(List<Integer> indexes, Completion<Done> done) {
       coordinated.transact(
-          WriteAdmission.Request.of(keys, read.lockOwner().level(), deadlineNanos),
+          WriteAdmission.Request.of(Lists.map(indexes, keys::get), level, deadlineNanos),
           null,
           hasLease ->
               Transaction.of(
                   Transaction.Kind.READS,
                   view -> {
-                    keys.forEach(key -> put(key, hold(key, view)));
+                    indexes.forEach(index -> put(index, hold(keys.get(index), view)));
                     return hasLease;
                   }),
           () -> {},
@@ -179,13 +196,13 @@ final class KeyService {
           : Held.of(stored.asTombstone());
     }
 
-    private void asReader(Key key, Completion<Done> done) {
-      Level level = read.lockOwner().level();
+    private void asReader(int index, Completion<Done> done) {
+      Key key = keys.get(index);
       reads.read(
           read.needsElements()
               ? new Reads.Request(key, true, level, deadlineNanos)
               : Reads.Request.withoutLarge(key, level, deadlineNanos),
-          Completions.<@Nullable Entry, Done>map(done, stored -> put(key, Held.pinning(stored))));
+          Completions.<@Nullable Entry, Done>map(done, stored -> put(index, Held.pinning(stored))));
     }
 
     private synchronized Done noteLease(boolean hasLease) {
@@ -197,8 +214,9 @@ final class KeyService {
       return Done.DONE;
     }
 
-    private synchronized Done put(Key key, Held row) {
-      Held unused = hasFailed ? row : rows.put(key, row);
+    private synchronized Done put(int index, Held row) {
+      Held unused = hasFailed ? row : rows[index];
+      rows[index] = row;
       if (unused != null) {
         unused.close();
       }
@@ -207,29 +225,29 @@ final class KeyService {
 
     private synchronized void discard() {
       hasFailed = true;
-      rows.values().forEach(Held::close);
+      Arrays.stream(rows).filter(Objects::nonNull).forEach(Held::close);
     }
 
-    @SuppressWarnings("GuardedBy") // the function runs inside the lock
+    /** Only the reads of a leaseholder give a row an age, and a writer may have done without. */
     private synchronized Rows result(boolean isSnapshot) {
-      List<Held> found = Lists.map(read.keys(), key -> Objects.requireNonNull(rows.get(key)));
-      return new Rows(
-          found, isLeased, isSnapshot, read.asWriter() ? 0 : ageNanos(read.keys(), found));
+      List<Held> found = List.of(rows);
+      boolean hasAge = !read.asWriter() || rest.isEmpty();
+      return new Rows(found, isLeased, isSnapshot, hasAge ? ageNanos(keys, found) : 0);
     }
   }
 
   private long ageNanos(List<Key> keys, List<Held> rows) {
     long ageNanos = reads.ageNanos(keys);
+    long nowMillis = local.nowMillis();
     for (Held row : rows) {
       Entry entry = row.entry();
-      if (entry != null && !entry.isTombstone() && entry.firstEndMillis() < local.nowMillis()) {
+      if (entry != null && !entry.isTombstone() && entry.firstEndMillis() < nowMillis) {
         return 0; // a reader whose clock is behind must not show what has expired here
       }
       if (entry != null && mayHaveExpired(entry)) {
         ageNanos =
             Math.min(
-                ageNanos,
-                TimeUnit.MILLISECONDS.toNanos(local.nowMillis() - 1 - entry.expireAtMillis()));
+                ageNanos, TimeUnit.MILLISECONDS.toNanos(nowMillis - 1 - entry.expireAtMillis()));
       }
     }
     return Math.max(0, ageNanos);

@@ -287,7 +287,10 @@ final class LeaseholderCodec {
   }
 
   static byte[] encode(LeaseholderReply reply) {
-    return new FieldWriter().u8(reply.status().code).bytes(reply.bytes()).done();
+    return new FieldWriter(1 + FieldWriter.sizeOfBytes(reply.bytes().length))
+        .u8(reply.status().code)
+        .bytes(reply.bytes())
+        .done();
   }
 
   /** Throws an unchecked exception when the bytes cannot be decoded. */

@@ -63,8 +63,8 @@ final class OpenAttempts {
     return attempt;
   }
 
-  Inputs inputsOf(Attempt attempt, Inputs.Way way, OpenTransaction.Host host) {
-    return new Inputs(local, leases, leaseholders, attempt, way, host);
+  Inputs inputsOf(Attempt attempt, int keys, Inputs.Way way, OpenTransaction.Host host) {
+    return new Inputs(keys, local, leases, leaseholders, attempt, way, host);
   }
 
   /**

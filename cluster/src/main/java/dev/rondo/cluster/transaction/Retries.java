@@ -9,9 +9,8 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.WriteOutcome;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Store;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether a transaction gets another attempt, and what that reads and locks first. */
@@ -30,7 +29,7 @@ final class Retries {
   private final TransactionSpec spec;
 
   /** The keys that an attempt reads first; those of earlier attempts are added. */
-  private final Set<Key> known;
+  private List<Key> known;
 
   private boolean locks;
   private int conflicts;
@@ -58,7 +57,7 @@ final class Retries {
     this.outlook = outlook;
     this.counts = counts;
     this.spec = spec;
-    this.known = new LinkedHashSet<>(spec.keys());
+    this.known = spec.keys();
     this.locks = spec.asWriter() && !spec.isScript();
     KeyLocks.Patience patience = deadlines.inQueue(known.size());
     this.deadlineNanos = spec.isScript() ? null : patience.deadlineNanos();
@@ -104,7 +103,7 @@ final class Retries {
     leadMillis = millis;
   }
 
-  Set<Key> known() {
+  List<Key> known() {
     return known;
   }
 
@@ -114,7 +113,7 @@ final class Retries {
    * @param read the keys that the attempt has read
    */
   void after(Throwable cause, List<Key> read, Runnable again, Completion<?> done) {
-    known.addAll(read);
+    known = Stream.concat(known.stream(), read.stream()).distinct().toList();
     locks |= spec.asWriter();
     boolean givesWay = cause instanceof ConflictException conflict && conflict.awaited() != null;
     if (givesWay || hasGivenWay || cause instanceof MovedException) {

@@ -4,6 +4,7 @@ import dev.rondo.cluster.replica.RowEncoding;
 import dev.rondo.cluster.transport.FieldReader;
 import dev.rondo.cluster.transport.FieldWriter;
 import dev.rondo.storage.bytes.ByteCursor;
+import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.entry.StoredRow;
@@ -34,6 +35,8 @@ record Rows(List<Held> rows, boolean isLeased, boolean isSnapshot, long ageNanos
   /** After so many bytes, a reply has only versions. */
   private static final long MAX_BYTES = 16 << 20;
 
+  private static final byte[] NOTHING = {};
+
   /** Whether encoding them may wait for the disk, or takes long. */
   boolean isHeavy() {
     for (Held row : rows) {
@@ -56,24 +59,37 @@ record Rows(List<Held> rows, boolean isLeased, boolean isSnapshot, long ageNanos
 
   /** Encodes the rows for another node, and closes those that it does not export. */
   byte[] encode(LeaseholderRequest.Read read, RowEncoding encoding, Exports exports) {
-    FieldWriter out = new FieldWriter().flag(isLeased).flag(isSnapshot);
+    List<byte[]> fields = new ArrayList<>(2 * rows.size());
     long bytes = 0;
     for (int i = 0; i < rows.size(); i++) {
       Held held = rows.get(i);
       Entry entry = held.entry();
       if (entry != null && entry.elements() instanceof TreeElements tree) {
         PageExport export = new PageExport();
-        out.bytes(StoredRowCodec.encode(StoredRow.of(entry.with(tree.exportedBy(export)))));
-        byte[] pages = bytes < MAX_BYTES ? export.ends() : new byte[0];
-        out.bytes(pages);
+        fields.add(StoredRowCodec.encode(StoredRow.of(entry.with(tree.exportedBy(export)))));
+        byte[] pages = bytes < MAX_BYTES ? export.ends() : NOTHING;
+        fields.add(pages);
         bytes += pages.length;
         exports.add(read.keys().get(i), held, export);
         continue;
       }
-      byte[] row = entry == null ? new byte[0] : encode(entry, read, bytes < MAX_BYTES, encoding);
-      out.bytes(row).bytes(new byte[0]);
+      byte[] row = entry == null ? NOTHING : encode(entry, read, bytes < MAX_BYTES, encoding);
+      fields.add(row);
+      fields.add(NOTHING);
       bytes += row.length;
       held.close();
+    }
+    return joined(fields);
+  }
+
+  private byte[] joined(List<byte[]> fields) {
+    int size = 2 + (ageNanos > 0 ? Varint.sizeOf(ageNanos) : 0);
+    for (byte[] field : fields) {
+      size = Math.addExact(size, FieldWriter.sizeOfBytes(field.length));
+    }
+    FieldWriter out = new FieldWriter(size).flag(isLeased).flag(isSnapshot);
+    for (byte[] field : fields) {
+      out.bytes(field);
     }
     return (ageNanos > 0 ? out.varint(ageNanos) : out).done();
   }
@@ -97,24 +113,24 @@ record Rows(List<Held> rows, boolean isLeased, boolean isSnapshot, long ageNanos
     boolean isSnapshot = in.flag();
     List<Held> rows = new ArrayList<>(keys.size());
     for (Key key : keys) {
-      byte[] row = in.bytes(bytes.length);
-      byte[] pages = in.bytes(bytes.length);
+      ByteCursor row = in.skipBytes();
+      ByteCursor pages = in.skipBytes();
       LongFunction<PageSource> source =
           collection -> {
             PageImport tree = imports.apply(key);
-            tree.add(pages);
+            tree.add(pages.getBytes(pages.remaining()));
             return tree;
           };
-      rows.add(Held.of(row.length == 0 ? null : decode(row, source)));
+      rows.add(Held.of(row.hasRemaining() ? decode(row, source) : null));
     }
     long ageNanos = in.remaining() > 0 ? in.varint() : 0;
     in.end();
     return new Rows(rows, isLeased, isSnapshot, ageNanos);
   }
 
-  private static Entry decode(byte[] row, LongFunction<PageSource> pages) {
+  private static Entry decode(ByteCursor row, LongFunction<PageSource> pages) {
     return OfferCodec.isOffer(row)
-        ? OfferCodec.decodeRowOrOffer(row)
-        : StoredRowCodec.decode(ByteCursor.wrap(row), pages).entry();
+        ? OfferCodec.decodeRowOrOffer(row.getBytes(row.remaining()))
+        : StoredRowCodec.decode(row, pages).entry();
   }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.transport;
 
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.version.VectorClock;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -93,11 +94,12 @@ public class FieldReader {
     return raw(remaining());
   }
 
-  /** Passes over bytes with a length prefix. */
-  public void skipBytes() {
+  /** Passes over bytes with a length prefix, and returns a cursor for them. */
+  public ByteCursor skipBytes() {
     int length = varint(Integer.MAX_VALUE);
     require(length);
     at += length;
+    return ByteCursor.wrap(bytes, at - length, length);
   }
 
   /** Reads a UTF-8 string of at most {@code maxBytes} bytes. */

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.transport;
 
+import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.VectorClock;
@@ -18,9 +19,23 @@ public final class FieldWriter {
 
   private static final List<byte[]> NO_TAIL = List.of(new byte[0]);
 
-  private byte[] out = new byte[ROOM_BYTES];
+  private byte[] out;
   private int size;
   private List<byte[]> tail = NO_TAIL;
+
+  public FieldWriter() {
+    this(ROOM_BYTES);
+  }
+
+  /** A writer that copies nothing if just so many bytes are written. */
+  public FieldWriter(int expectedBytes) {
+    this.out = new byte[expectedBytes];
+  }
+
+  /** How many bytes {@link #bytes} writes for a value of some length. */
+  public static int sizeOfBytes(int length) {
+    return Varint.sizeOf(length) + length;
+  }
 
   private void ensure(int more) {
     if (more > out.length - size) {
@@ -52,9 +67,9 @@ public final class FieldWriter {
   }
 
   public FieldWriter i64(long value) {
-    for (int shift = 56; shift >= 0; shift -= 8) {
-      u8((int) (value >>> shift));
-    }
+    ensure(Long.BYTES);
+    ByteCursor.wrap(out, size, Long.BYTES).putLong(value);
+    size += Long.BYTES;
     return this;
   }
 
@@ -122,7 +137,7 @@ public final class FieldWriter {
   private static int lengthOf(byte[][] arguments) {
     int length = Varint.sizeOf(arguments.length);
     for (byte[] argument : arguments) {
-      length += Varint.sizeOf(argument.length) + argument.length;
+      length += sizeOfBytes(argument.length);
     }
     return length;
   }

@@ -72,6 +72,7 @@ final class SharedCommitSimulationTest {
         Seeds.count(1),
         simulation -> {
           CommitScene s = new CommitScene(simulation, 3, 3);
+          s.pass(2000); // until A's slots are up to date, their first reads end at different times
           Traffic traffic = new Traffic(s.cluster);
           for (int i = 0; i < CLIENTS; i++) {
             traffic.begin(s.a, increment(s.keyOf(s.a)));

@@ -1,9 +1,13 @@
 package dev.rondo.server.simulation;
 
+import static dev.rondo.server.simulation.CommitScene.key;
+import static dev.rondo.server.simulation.CommitScene.scenes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.storage.entry.Entry;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +35,47 @@ final class SnapshotReadSimulationTest {
           s.until("all replies", traffic::hasEnded);
           assertThat(read.answer().text()).isEqualTo("1, 1");
         });
+  }
+
+  @Test
+  void readerOfSeveralKeysShowsNoWriteWithoutAMajority() {
+    scenes(
+        s -> {
+          String x = s.keyOf(s.a);
+          String y = s.keyOf(s.a);
+          s.reply(s.a, "MSET %s 1 %s 1", x, y);
+          s.pass(100);
+          s.cutOff(s.a);
+          var write = s.begin(s.a, "SET " + x + " 2");
+          s.until("the write", () -> write.isDone() || isValue(s.a.applied(key(x)), "2"));
+
+          assertThat(s.await(s.begin(s.a, "MGET " + x + " " + y)).isDone()).isFalse();
+        });
+  }
+
+  @Test
+  void readerOfSeveralKeysWritesBackARowOfAnEarlierTerm() {
+    scenes(
+        s -> {
+          String x = s.keyOf(s.a);
+          String y = s.keyOf(s.a);
+          s.reply(s.a, "MSET %s 1 %s 1", x, y);
+          s.pass(100);
+          s.cutOff(s.a);
+          var write = s.begin(s.a, "SET " + x + " 2");
+          s.until("the write", () -> write.isDone() || isValue(s.a.applied(key(x)), "2"));
+          s.pass(3000);
+          assertThat(s.reply(s.b, "MGET %s %s", x, y)).isEqualTo("1, 1");
+
+          s.endFaults();
+          s.cluster.repair();
+
+          assertThat(s.reply(s.b, "MGET %s %s", x, y)).isEqualTo("1, 1");
+        });
+  }
+
+  private static boolean isValue(Entry row, String value) {
+    return Arrays.equals(row.stringValue(), SimCommand.bytes(value));
   }
 
   @Test

@@ -6,6 +6,7 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.background.BackgroundBudget;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.BulkReads;
 import dev.rondo.storage.store.Draft;
@@ -336,6 +337,11 @@ final class WatchedStore implements Store {
   @Override
   public void read(Key key, boolean needsElements, Completion<@Nullable Entry> done) {
     sometime(() -> real.read(key, needsElements, loud(done)));
+  }
+
+  @Override
+  public @Nullable StoredRow readInMemory(Key key) {
+    return random.nextInt(100) < slowPercent ? null : real.readInMemory(key);
   }
 
   @Override

@@ -163,6 +163,15 @@ public final class DiskStore implements Store {
   }
 
   @Override
+  public @Nullable StoredRow readInMemory(Key key) {
+    try {
+      return closed ? null : rows.readInMemory(key, true, false, false);
+    } catch (StoreException reportedByRead) {
+      return null;
+    }
+  }
+
+  @Override
   public void prefetch(List<Key> keys, boolean withContents) {
     List<Key> first = keys.size() > MAX_PREFETCHED ? keys.subList(0, MAX_PREFETCHED) : keys;
     parts.locks.prefetch(first);

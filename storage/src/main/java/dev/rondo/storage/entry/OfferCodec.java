@@ -30,6 +30,11 @@ public final class OfferCodec {
     return bytes.length > 0 && bytes[0] == OFFER;
   }
 
+  /** The same for the remaining bytes of a cursor, which is not moved. */
+  public static boolean isOffer(ByteCursor bytes) {
+    return bytes.hasRemaining() && bytes.array()[bytes.position()] == OFFER;
+  }
+
   /** Decodes a whole row, or an offer, whose entry is unloaded. */
   public static Entry decodeRowOrOffer(byte[] bytes) {
     ByteCursor from = ByteCursor.wrap(bytes);

@@ -4,6 +4,7 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.background.BackgroundBudget;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import java.nio.file.Path;
 import java.util.List;
@@ -38,6 +39,15 @@ public interface Store extends MerkleStore, AutoCloseable {
    * @param needsElements false when the version is enough: the entry may then be unloaded
    */
   void read(Key key, boolean needsElements, Completion<@Nullable Entry> done);
+
+  /**
+   * A row with its contents, if it can be read and used without the disk.
+   *
+   * @return null if only {@link #read} can tell
+   */
+  default @Nullable StoredRow readInMemory(Key key) {
+    return null;
+  }
 
   /**
    * Brings the rows of some keys into the CPU cache, if they are in memory. Keys that are used next
