@@ -5,17 +5,19 @@ import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.storage.engine.DiskStore;
+import dev.rondo.storage.engine.StoreCeilings;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.HybridClock;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -23,15 +25,18 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /**
- * Measures the purge of tombstones by its CPU time, for {@code scripts/bench-ceilings}. The
- * argument is the store that {@code StoreCeilings} has left, and the output has the same form.
+ * Measures the purge of tombstones, for {@code scripts/bench-ceilings}. The argument is the store
+ * that {@code StoreCeilings} has left, and the output has the same form.
  */
 public final class PurgeCeiling {
+  private static final long BLOCK_BYTES = 8 << 10;
+
   private PurgeCeiling() {}
 
-  public static void main(String[] args) {
+  public static void main(String[] args) throws IOException {
     InstantSource clock = InstantSource.system();
     StoreSettings settings =
         new StoreSettings(
@@ -51,18 +56,29 @@ public final class PurgeCeiling {
       BitSet slots = new BitSet();
       slots.set(0, Slots.COUNT);
 
+      long blocks = tableBytes(Path.of(args[0])) / BLOCK_BYTES;
+      long began = System.nanoTime();
       long before = cpuNanosOfStore();
       purge.settled(slots, time.next());
       // The benchmark runner limits the time, and has no test libraries on its class path.
       while (purge.purged() < tombstones) {
-        LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+        LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
       }
-      double micros = (cpuNanosOfStore() - before) / 1e3 / tombstones;
-      // the purge pauses for three times as long as it works
-      System.out.printf(
-          Locale.ROOT, "purge, heads in the page cache|%f|%f|ends%n", micros, 1e6 / micros / 4);
+      long cpuNanos = cpuNanosOfStore() - before;
+      // it scans the table, whose blocks are counted as read one by one, without readahead
+      long clockNanos = System.nanoTime() - began + blocks * StoreCeilings.DISK_READ_NANOS;
+      StoreCeilings.printJob(
+          "purge, 0.2 ms per read",
+          new StoreCeilings.Job(tombstones, clockNanos, cpuNanos),
+          "ends");
     } finally {
       timer.shutdown();
+    }
+  }
+
+  private static long tableBytes(Path store) throws IOException {
+    try (Stream<Path> files = Files.list(store.resolve("db"))) {
+      return files.mapToLong(file -> file.toFile().length()).sum();
     }
   }
 

@@ -8,7 +8,7 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-@Command(name = "ceilings", description = "Each serial stage of a node alone, in two minutes.")
+@Command(name = "ceilings", description = "Each serial stage of a node alone, in three minutes.")
 final class CeilingsBenchmark extends Benchmark {
   @Option(names = "--rows", description = "Sessions of 2 KB in the store, at least 100,000.")
   int rows = 1_000_000;
@@ -31,16 +31,7 @@ final class CeilingsBenchmark extends Benchmark {
   void run(Testbed testbed) throws Exception {
     require(rows >= 100_000 && nodes >= 4, "the least are --rows 100000 and --nodes 4");
     Path work = testbed.newDirectory();
-    String classes = Testbed.CLASS_PATH;
-    for (String module : List.of("storage", "cluster")) {
-      classes += ":" + Testbed.CLASS_PATH.replaceFirst(".*:(.*)/server/", "$1/" + module + "/");
-    }
-    List<?> java =
-        List.of(
-            Testbed.JAVA,
-            listed("-Xms2g -Xmx2g -XX:+UseParallelGC -cp"),
-            System.getenv().getOrDefault("CEILINGS_CLASSPATH", classes),
-            "-Djava.io.tmpdir=" + work);
+    List<?> java = javaOfStore(work);
     String stages =
         testbed.run(java, "dev.rondo.storage.engine.StoreCeilings", work, rows, readThreads)
             + testbed.run(java, "dev.rondo.cluster.antientropy.PurgeCeiling", work.resolve("store"))
@@ -61,6 +52,19 @@ final class CeilingsBenchmark extends Benchmark {
           cells[0], time, rough(ceiling), rough(need), Math.round(100 * need / ceiling) + "%");
     }
     print(table);
+  }
+
+  /** The command of a JVM that has the test classes of the store. */
+  static List<?> javaOfStore(Path work) {
+    String classes = Testbed.CLASS_PATH;
+    for (String module : List.of("storage", "cluster")) {
+      classes += ":" + Testbed.CLASS_PATH.replaceFirst(".*:(.*)/server/", "$1/" + module + "/");
+    }
+    return List.of(
+        Testbed.JAVA,
+        listed("-Xms2g -Xmx2g -XX:+UseParallelGC -cp"),
+        System.getenv().getOrDefault("CEILINGS_CLASSPATH", classes),
+        "-Djava.io.tmpdir=" + work);
   }
 
   private static String rough(double value) {

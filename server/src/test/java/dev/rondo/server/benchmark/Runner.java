@@ -28,6 +28,7 @@ import picocli.CommandLine.Command;
       LargeBenchmark.class,
       ImportBenchmark.class,
       CeilingsBenchmark.class,
+      CollectorBenchmark.class,
       PlanBenchmark.class,
       TransactionsBenchmark.class
     })

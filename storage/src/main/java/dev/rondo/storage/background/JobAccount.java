@@ -26,6 +26,9 @@ public final class JobAccount {
 
   private static final int MAX_MINIMUMS = 12;
 
+  /** The share of all CPUs that such a job is sure to get while it has a backlog. */
+  public static final double BACKLOG_SHARE = MINIMUM_SHARE * MAX_MINIMUMS;
+
   /** A job that has had little more than its minimum for so long is starved. */
   static final long STARVED_NANOS = 120_000_000_000L;
 

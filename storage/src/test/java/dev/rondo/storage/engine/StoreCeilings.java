@@ -1,5 +1,6 @@
 package dev.rondo.storage.engine;
 
+import dev.rondo.storage.background.JobAccount;
 import dev.rondo.storage.bodies.BodyRecord;
 import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.commit.BatchSink;
@@ -17,20 +18,25 @@ import dev.rondo.storage.table.Family;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.IntUnaryOperator;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -49,9 +55,19 @@ public final class StoreCeilings {
   private static final int READS = 20_000;
   private static final int READS_IN_FLIGHT = 512;
   private static final long TTL_MILLIS = 1_800_000;
+  private static final int COLLECTED_ROWS = 400_000;
+  private static final int COLLECTOR_ROUNDS = 4;
+
+  /** Of the example's 200,000 writes per second, 28,000 create a session. */
+  private static final int WRITES_PER_NEW_ROW = 7;
+
+  /** The CPUs of the example's nodes. */
+  private static final int CPUS = 8;
+
+  public static final long DISK_READ_NANOS = 200_000;
 
   /** About the shares of a node with 2 GB. */
-  private static final long ROW_MEMORY_BYTES = 700L << 20;
+  static final long ROW_MEMORY_BYTES = 700L << 20;
 
   private static final long BLOCK_CACHE_BYTES = 96L << 20;
 
@@ -79,11 +95,19 @@ public final class StoreCeilings {
     withColdStore(store -> reads(store, 200));
     withColdStore(store -> reads(store, 1000));
     withColdStore(this::sweeper);
+    withStore("collected", this::collector);
   }
 
   private void withColdStore(Consumer<TestStore> stage) {
-    try (TestStore store = open("store", batch -> {})) {
-      stage.accept(store);
+    withStore("store", stage);
+  }
+
+  private void withStore(String name, Consumer<TestStore> stage) {
+    try (TestStore store = open(name, batch -> {})) {
+      synchronized (store.store.parts().collector) { // no round begins by itself
+        stage.accept(store);
+        store.store.parts().evacuator.cancel();
+      }
     }
   }
 
@@ -124,7 +148,7 @@ public final class StoreCeilings {
     };
   }
 
-  private static Key key(int row) {
+  static Key key(int row) {
     return TestStore.key("session:" + (1_000_000_000_000L + row));
   }
 
@@ -137,9 +161,15 @@ public final class StoreCeilings {
   }
 
   private static void write(TestStore store, int count, IntFunction<Mutation<Boolean>> change) {
-    for (int row = 0; row < count; row++) {
+    write(store, count, row -> row, change);
+  }
+
+  private static void write(
+      TestStore store, int count, IntUnaryOperator rowOf, IntFunction<Mutation<Boolean>> change) {
+    for (int i = 0; i < count; i++) {
+      int row = rowOf.applyAsInt(i);
       store.mutate(key(row), change.apply(row));
-      if (row % WRITES_PER_COMMIT == 0) {
+      if (i % WRITES_PER_COMMIT == 0) {
         store.commit();
       }
     }
@@ -181,20 +211,24 @@ public final class StoreCeilings {
 
   private void writers(TestStore store) {
     logNanos.reset();
-    long newRows = tableNanos(store, row -> set(store, row));
+    long newRows = tableNanos(store, row -> row, row -> set(store, row));
     print("log writer, SET", logNanos.sumThenReset(), rows, 1, "writes");
-    long touchedRows = tableNanos(store, row -> store.touching(expiry(row) + 1000));
+    long touchedRows = tableNanos(store, row -> row, row -> store.touching(expiry(row) + 1000));
     print("log writer, EXPIRE", logNanos.sumThenReset(), rows, 1, "writes");
+    long mixedRows =
+        tableNanos(store, i -> i % WRITES_PER_NEW_ROW == 0 ? rows + i : i, row -> set(store, row));
     // writes stall unless the table writer is twice as fast as they are; see TableLimits
-    print("table writer, new sessions", newRows, rows, 0.5, "writes");
+    print("table writer, new sessions", newRows, rows, 0.5, "ends");
+    print("table writer, SET, 14% of them new sessions", mixedRows, rows, 0.5, "writes");
     print("table writer, touched sessions", touchedRows, rows, 0.5, "writes");
   }
 
   /** The table writer waits for RocksDB's flush, so that counts too. */
-  private long tableNanos(TestStore store, IntFunction<Mutation<Boolean>> change) {
+  private long tableNanos(
+      TestStore store, IntUnaryOperator rowOf, IntFunction<Mutation<Boolean>> change) {
     String threads = "rondo-table|rocksdb:high.*";
     long before = cpuNanosOfThreads(threads);
-    write(store, rows, change);
+    write(store, rows, rowOf, change);
     return cpuNanosOf(store::writeTable) + cpuNanosOfThreads(threads) - before;
   }
 
@@ -230,16 +264,92 @@ public final class StoreCeilings {
   }
 
   private void sweeper(TestStore store) {
-    LongAdder reads = store.table().countReads(Family.ROWS);
-    store.clock.set(expiry(rows) + 2000);
-    long nanos = 0;
-    long swept = 0;
-    for (int tick = 0; tick < rows && swept < rows / 2; tick++) {
-      nanos += cpuNanosOf(store::sweep);
-      swept = store.store.statistics().expiredRows();
+    store.store.pauseExpiry(true);
+    sweep(store, rows / 4, "heads in the page cache");
+    delayHeads(store);
+    sweep(store, rows / 2, "0.2 ms per read");
+  }
+
+  private static void sweep(TestStore store, int lastRow, String condition) {
+    store.clock.set(expiry(lastRow));
+    long before = store.store.statistics().expiredRows();
+    Job job =
+        Job.of(
+            () -> {
+              store.sweep();
+              return store.store.statistics().expiredRows() - before;
+            });
+    printJob("expiry sweeper, " + condition, job, "ends");
+  }
+
+  /** An operation is a replaced session whose space is freed. */
+  private void collector(TestStore store) {
+    Overwrites load = new Overwrites(store, Math.min(rows, COLLECTED_ROWS), VALUE_BYTES);
+    load.reachSteadyState();
+    Job all = new Job(0, 0, 0);
+    for (int round = 0; round < COLLECTOR_ROUNDS; round++) {
+      load.prepareColdRound();
+      delayHeads(store);
+      store.table().afterRead = family -> delayIf(family == Family.BODIES);
+      all = all.plus(Job.of(() -> Math.round(load.collect() / load.bytesPerSession())));
+      store.table().afterRowRead = key -> {};
     }
-    print("expiry sweeper, heads in the page cache", nanos, swept, 1, "ends");
-    print("expiry sweeper, 0.2 ms per read", nanos + reads.sum() * 200_000, swept, 1, "ends");
+    printJob("collector, 0.2 ms per read", all, "writes");
+  }
+
+  /** Each head comes from the disk, unless it was read a moment ago. */
+  private static void delayHeads(TestStore store) {
+    AtomicIntegerArray recent = new AtomicIntegerArray(1 << 14);
+    store.table().afterRowRead =
+        key -> {
+          int hash = Arrays.hashCode(key);
+          delayIf(recent.getAndSet(hash & (recent.length() - 1), hash) != hash);
+        };
+  }
+
+  private static void delayIf(boolean needsDisk) {
+    if (needsDisk) {
+      LockSupport.parkNanos(DISK_READ_NANOS);
+    }
+  }
+
+  /**
+   * Background work without a budget.
+   *
+   * @param result how much it has done
+   * @param cpuNanos also of the threads that read for it
+   */
+  public record Job(long result, long clockNanos, long cpuNanos) {
+    static Job of(LongSupplier work) {
+      String helpers = "rondo-store-fet.*|rondo-commit";
+      ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+      long cpuBefore = cpuNanosOfThreads(helpers) + threads.getCurrentThreadCpuTime();
+      long began = System.nanoTime();
+      long result = work.getAsLong();
+      long clockNanos = System.nanoTime() - began;
+      long cpuAfter = threads.getCurrentThreadCpuTime() + cpuNanosOfThreads(helpers);
+      return new Job(result, clockNanos, cpuAfter - cpuBefore);
+    }
+
+    Job plus(Job other) {
+      return new Job(
+          result + other.result, clockNanos + other.clockNanos, cpuNanos + other.cpuNanos);
+    }
+  }
+
+  /**
+   * The budget's credit accrues while a job works or waits for the disk. So an operation takes its
+   * time by the clock, or the time in which the guaranteed share pays for it if that is longer.
+   */
+  public static void printJob(String stage, Job job, String kind) {
+    long paidNanos = (long) (job.cpuNanos() / (JobAccount.BACKLOG_SHARE * CPUS));
+    System.err.printf(
+        Locale.ROOT,
+        "# %s: %.1f us by the clock, %.1f us of CPU time%n",
+        stage,
+        job.clockNanos() / 1e3 / job.result(),
+        job.cpuNanos() / 1e3 / job.result());
+    print(stage, Math.max(job.clockNanos(), paidNanos), job.result(), 1, kind);
   }
 
   private static void print(String stage, long nanos, long operations, double lanes, String kind) {
