@@ -32,9 +32,13 @@ final class CeilingsBenchmark extends Benchmark {
     require(rows >= 100_000 && nodes >= 4, "the least are --rows 100000 and --nodes 4");
     Path work = testbed.newDirectory();
     List<?> java = javaOfStore(work);
+    String store = "dev.rondo.storage.engine.StoreCeilings";
+    // the number of the collector's threads follows that of the CPUs
+    List<?> asLargeNode = List.of(java, "-XX:ActiveProcessorCount=8", "-XX:ParallelGCThreads=2");
     String stages =
-        testbed.run(java, "dev.rondo.storage.engine.StoreCeilings", work, rows, readThreads)
+        testbed.run(java, store, work, rows, readThreads)
             + testbed.run(java, "dev.rondo.cluster.antientropy.PurgeCeiling", work.resolve("store"))
+            + testbed.run(asLargeNode, store, work, rows, readThreads, "collector")
             + (seconds == 0 ? "" : eventLoops(testbed.node("Rondo", "--io-threads", 1)));
     // The example has 1 M reads per second, 5% of them from the disk, 200,000 writes, and 50 M
     // sessions of 30 minutes, with three replicas.

@@ -21,6 +21,7 @@ public final class ParallelReads {
   private static final int SLOW_READS = 2;
 
   private static final int MIN_READS_PER_THREAD = 4;
+  private static final int MAX_LANES = 4;
 
   private final StoreThreads threads;
   private final JobAccount account;
@@ -45,10 +46,28 @@ public final class ParallelReads {
       began = ended;
     }
     int helpers = Math.min(StoreThreads.FETCH_THREADS, batch.unclaimed() / MIN_READS_PER_THREAD);
+    return finish(batch, helpers, () -> account.charge(batch::readRest));
+  }
+
+  /**
+   * As {@link #readAll}, for idempotent tasks that take long, and charge their own steps. They use
+   * at most half of the CPUs.
+   */
+  public <K, V> List<V> runAll(List<K> keys, Function<K, V> task) {
+    Batch<K, V> batch = new Batch<>(keys, task);
+    int lanes = Math.min(keys.size(), Math.min(MAX_LANES, threads.cpus() / 2));
+    return finish(batch, lanes - 1, batch::readRest);
+  }
+
+  private <V> List<V> finish(Batch<?, V> batch, int helpers, Runnable help) {
     for (int i = 0; i < helpers && batch.unclaimed() > 0; i++) {
-      threads.offerFetch(() -> account.charge(batch::readRest));
+      threads.offerFetch(help);
     }
-    batch.readRest();
+    try {
+      batch.readRest();
+    } finally {
+      batch.abandonRest();
+    }
     return batch.results();
   }
 
@@ -88,6 +107,10 @@ public final class ParallelReads {
 
     void readRest() {
       while (readNext()) {}
+    }
+
+    void abandonRest() {
+      claimed.set(keys.size());
     }
 
     /** A read that has failed on another thread is retried, so that the caller gets the failure. */

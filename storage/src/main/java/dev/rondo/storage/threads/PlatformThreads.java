@@ -8,7 +8,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -50,13 +49,14 @@ public final class PlatformThreads implements StoreThreads {
     // they exist only while background work waits for the disk
     fetchers =
         new ThreadPoolExecutor(
-            0,
+            FETCH_THREADS,
             FETCH_THREADS,
             IDLE_SECONDS,
             TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
+            new LinkedBlockingQueue<>(4 * FETCH_THREADS),
             numbered("rondo-store-fetch-"),
             new ThreadPoolExecutor.DiscardPolicy());
+    fetchers.allowCoreThreadTimeOut(true);
     longWorker = pool(1, task -> new Thread(task, "rondo-store-long"));
     scheduler =
         new ScheduledThreadPoolExecutor(

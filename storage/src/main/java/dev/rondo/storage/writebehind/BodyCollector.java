@@ -1,5 +1,6 @@
 package dev.rondo.storage.writebehind;
 
+import java.util.BitSet;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.background.BackgroundBudget;
 import dev.rondo.storage.background.BackgroundJob;
@@ -14,6 +15,7 @@ import dev.rondo.storage.counts.RowCounts;
 import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.writebehind.BodyEvacuator.Evacuation;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Deque;
@@ -68,8 +70,12 @@ public final class BodyCollector {
 
   /** A file with its count at the beginning of a round. */
   private record Counted(Segment file, long garbageBytes) {
+    long liveBytes() {
+      return Math.max(0, file.bytes() - garbageBytes);
+    }
+
     double liveShare() {
-      return file.bytes() == 0 ? 0 : 1 - (double) garbageBytes / file.bytes();
+      return (double) liveBytes() / Math.max(1, file.bytes());
     }
   }
 
@@ -354,23 +360,28 @@ public final class BodyCollector {
   private Evacuation emptyPortion(Deque<Counted> round) {
     // each portion writes the table
     long most = Math.max(PORTION_FILES, bodies.diskBytes() / fileBytes / PORTION_FILES);
+    long roomBytes = guard.freeBytes() / 4;
+    List<Counted> portion = new ArrayList<>();
+    long movedBytes = 0;
+    while (portion.size() < most
+        && !round.isEmpty()
+        && movedBytes + round.element().liveBytes() <= roomBytes) {
+      movedBytes += round.element().liveBytes();
+      portion.add(round.remove());
+    }
+    if (portion.isEmpty()) {
+      round.clear();
+    }
+    hasCopied |= !portion.isEmpty();
     Evacuation evacuation =
         evacuator.begin(
             budget.of(BackgroundJob.COLLECTION),
             this::isUrgent,
             (record, body) -> recompress(record, body, false),
-            guard.freeBytes() / 4);
-    for (int files = 0; files < most && !round.isEmpty(); files++) {
-      if (files > 0 && !evacuation.hasRoomFor(round.element().file())) {
-        break; // deleting this portion makes room
-      }
-      Counted next = round.remove();
-      if (evacuation.hasRoomFor(next.file())) {
-        hasCopied = true;
-        leftBytes -= evacuation.empty(next.file()) ? Math.min(leftBytes, next.garbageBytes()) : 0;
-      } else {
-        round.clear();
-      }
+            roomBytes);
+    List<Boolean> isEmpty = evacuation.emptyAll(portion.stream().map(Counted::file).toList());
+    for (int i = 0; i < portion.size(); i++) {
+      leftBytes -= isEmpty.get(i) ? Math.min(leftBytes, portion.get(i).garbageBytes()) : 0;
     }
     return evacuation;
   }
@@ -399,6 +410,7 @@ public final class BodyCollector {
     List<Segment> files = bodies.segments();
     long[] starts = files.stream().mapToLong(Segment::start).toArray();
     long[] missingBytes = new long[starts.length];
+    BitSet used = new BitSet();
     DictionaryCollector.Census users = dictionaries.begin();
     boolean isComplete = false;
     garbage.setComplete(true); // before the cut, so that a FLUSHALL during the census resets it
@@ -417,6 +429,7 @@ public final class BodyCollector {
                 int index = found >= 0 ? found : -found - 2;
                 if (index >= 0 && files.get(index).contains(body.id())) {
                   missingBytes[index] -= body.recordBytes();
+used.set(index);
                 }
               });
     } finally {
@@ -428,6 +441,7 @@ public final class BodyCollector {
       users.complete();
       for (int i = 0; i < starts.length; i++) {
         garbage.correct(files.get(i), missingBytes[i]);
+if (!used.get(i)) {evacuator.foundUnused(files.get(i));}
       }
     }
   }

@@ -3,7 +3,6 @@ package dev.rondo.storage.writebehind;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.background.JobAccount;
 import dev.rondo.storage.background.JobSteps;
-import dev.rondo.storage.background.ParallelReads;
 import dev.rondo.storage.bodies.BodyLog;
 import dev.rondo.storage.bodies.BodyLog.Segment;
 import dev.rondo.storage.bodies.BodyRecord;
@@ -15,9 +14,12 @@ import dev.rondo.storage.rows.BodyMover;
 import dev.rondo.storage.rows.BodyMover.Recoder;
 import dev.rondo.storage.rows.RowLookup.Loaded;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,7 +34,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>Each of its records was moved, or has a head that names another body, or has a verified
- *       {@linkplain GarbageMarks mark}. No head returns to a body that it has left, except in a
+ *       {@linkplain GarbageMarks mark}; or a complete census found no head for it. No head returns to a body that it has left, except in a
  *       rollback.
  *   <li>No commit has failed since the first head was read, so there was no rollback.
  *   <li>The table has all these heads, so no crash brings an older one back.
@@ -64,10 +66,10 @@ public final class BodyEvacuator {
   private final CommitQueue commits;
 
   /**
-   * For each file that cannot be read in order, the bodies that a census has found in it. No head
-   * comes to an ended file, so one census is enough.
+   * All bodies that a census has found in a file, if there were none or the file cannot be read in
+   * order. No head comes to an ended file, so one census is enough.
    */
-  private final Map<Segment, List<Candidate>> damaged = new ConcurrentHashMap<>();
+  private final Map<Segment, List<Candidate>> listed = new ConcurrentHashMap<>();
 
   private volatile boolean isCancelled;
 
@@ -88,7 +90,15 @@ public final class BodyEvacuator {
    * @param maxBytes about how much may be appended to the body log
    */
   Evacuation begin(JobAccount account, BooleanSupplier isUrgent, Recoder recoder, long maxBytes) {
-    return new Evacuation(account.steps(isUrgent), account.reads(), recoder, maxBytes);
+    return new Evacuation(account, isUrgent, recoder, maxBytes);
+  }
+
+  /** A complete census has found no head for a file that ended before it, so nobody reads it. */
+  void foundUnused(Segment file) {
+    listed.put(file, List.of());
+    if (!bodies.has(file)) {
+      listed.remove(file);
+    }
   }
 
   /** Ends each evacuation early, now and in future. */
@@ -97,51 +107,58 @@ public final class BodyEvacuator {
     census.cancel();
   }
 
-  /** Files that are deleted together, because that writes the table. Not thread-safe. */
+  /** Files that are deleted together, because that writes the table. */
   final class Evacuation {
-    private final JobSteps steps;
-    private final ParallelReads reads;
+    private final JobAccount account;
+    private final BooleanSupplier isUrgent;
     private final Recoder recoder;
     private final int failures = commits.failures();
 
     /** A failure is counted before its rollback, so this is read after the count. */
     private final boolean beganHealthy = commits.failure() == null;
 
-    private final List<Segment> emptied = new ArrayList<>();
-    private long leftBytes;
+    private final Set<Segment> emptied = ConcurrentHashMap.newKeySet();
+    private final AtomicLong leftBytes;
 
-    private Evacuation(JobSteps steps, ParallelReads reads, Recoder recoder, long maxBytes) {
-      this.steps = steps;
-      this.reads = reads;
+    private Evacuation(
+        JobAccount account, BooleanSupplier isUrgent, Recoder recoder, long maxBytes) {
+      this.account = account;
+      this.isUrgent = isUrgent;
       this.recoder = recoder;
-      this.leftBytes = maxBytes;
+      this.leftBytes = new AtomicLong(maxBytes);
     }
 
     /** Whether the live bodies of a file may still be appended, if its count is right. */
     boolean hasRoomFor(Segment file) {
-      return file.bytes() - bodies.garbage().bytesOf(file) <= leftBytes;
+      return file.bytes() - bodies.garbage().bytesOf(file) <= leftBytes.get();
+    }
+
+    /** As {@link #empty} for each file. One thread cannot follow the writes of a large node. */
+    List<Boolean> emptyAll(List<Segment> files) {
+      return account.reads().runAll(files, this::empty);
     }
 
     /**
-     * Moves the live bodies out of a file, on the thread that began this evacuation; false if one
-     * stays.
+     * Moves the live bodies out of a file; false if one stays.
      *
      * @param file one of {@link BodyLog#segments}
      */
     boolean empty(Segment file) {
+      commits.skipEarlierFailures(); // finish() notices those that matter
+      JobSteps steps = account.steps(isUrgent);
       boolean isEmpty =
           !mustStop()
               && census.knowsAllHeads()
-              && (damaged.containsKey(file)
-                  ? emptyDamaged(file)
-                  : scan(file, bodies.garbage().marksOf(file)));
+              && (listed.containsKey(file)
+                  ? emptyListed(file, steps)
+                  : scan(file, bodies.garbage().marksOf(file), steps));
       if (isEmpty) {
         emptied.add(file);
       }
       return isEmpty;
     }
 
-    private boolean scan(Segment file, GarbageMarks marks) {
+    private boolean scan(Segment file, GarbageMarks marks, JobSteps steps) {
       List<Candidate> batch = new ArrayList<>();
       boolean isEmpty = true;
       for (long offset = 0; offset < file.bytes(); ) {
@@ -156,11 +173,11 @@ public final class BodyEvacuator {
                   }
                 });
         if (passed == 0) {
-          return bodies.has(file) && emptyDamaged(file);
+          return bodies.has(file) && emptyListed(file, steps);
         }
         offset += passed;
         if (batch.size() >= BATCH_BODIES || offset == file.bytes()) {
-          isEmpty &= moveAll(batch);
+          isEmpty &= moveAll(batch, steps);
           batch.clear();
         }
         if (mustStop()) {
@@ -168,30 +185,31 @@ public final class BodyEvacuator {
         }
         steps.pause();
       }
-      return isEmpty && (marks.isBalanced() || scan(file, GarbageMarks.none()));
+      return isEmpty && (marks.isBalanced() || scan(file, GarbageMarks.none(), steps));
     }
 
     private boolean mustStop() {
-      return isCancelled || leftBytes < 0;
+      return isCancelled || leftBytes.get() < 0;
     }
 
     /** Only the heads know where the records after a damaged or torn one begin. */
-    private boolean emptyDamaged(Segment file) {
-      List<Candidate> known = damaged.get(file);
-      List<Candidate> listed = known != null ? known : list(file);
-      if (listed == null) {
+    private boolean emptyListed(Segment file, JobSteps steps) {
+      List<Candidate> known = listed.get(file);
+      List<Candidate> all = known != null ? known : list(file, steps);
+      if (all == null) {
         return false;
       }
-      damaged.put(file, listed);
+      listed.put(file, all);
       boolean isEmpty = true;
-      for (int from = 0; from < listed.size() && !mustStop(); from += BATCH_BODIES) {
-        isEmpty &= moveAll(listed.subList(from, Math.min(listed.size(), from + BATCH_BODIES)));
+      for (int from = 0; from < all.size() && !mustStop(); from += BATCH_BODIES) {
+        isEmpty &=
+            moveAll(all.subList(from, Math.min(all.size(), from + BATCH_BODIES)), steps);
       }
       return isEmpty && !mustStop();
     }
 
     /** The bodies of a file that have a head; null if some heads cannot be read. */
-    private @Nullable List<Candidate> list(Segment file) {
+    private @Nullable List<Candidate> list(Segment file, JobSteps steps) {
       List<Candidate> found = new ArrayList<>();
       boolean isComplete =
           census.read(
@@ -206,15 +224,19 @@ public final class BodyEvacuator {
       return isComplete ? found : null;
     }
 
-    private boolean moveAll(List<Candidate> batch) {
-      List<Loaded> heads = reads.readAll(batch, each -> mover.head(each.key()));
+    private boolean moveAll(List<Candidate> batch, JobSteps steps) {
+      List<Loaded> heads = account.reads().readAll(batch, each -> mover.head(each.key()));
       boolean isEmpty = true;
       for (int i = 0; i < batch.size() && !mustStop(); i++) {
         Candidate each = batch.get(i);
         BodyRecord record = each.record() != null ? each.record() : readOrNull(each);
         isEmpty &=
             mover.moves(
-                heads.get(i), each.body().id(), record, recoder, length -> leftBytes -= length);
+                heads.get(i),
+                each.body().id(),
+                record,
+                recoder,
+                length -> leftBytes.addAndGet(-length));
         if ((i + 1) % STEP_BODIES == 0 || i + 1 == batch.size()) {
           commits.commitAndWait();
           if (writer.isBehind()) {
@@ -250,11 +272,13 @@ public final class BodyEvacuator {
       if (!beganHealthy || commits.failures() != failures) {
         return List.of(); // a rollback may have brought back a row that looked replaced
       }
-      for (Segment file : emptied) {
+      List<Segment> files =
+          emptied.stream().sorted(Comparator.comparingLong(Segment::start)).toList();
+      for (Segment file : files) {
         bodies.delete(file);
-        damaged.remove(file);
+        listed.remove(file);
       }
-      return emptied;
+      return files;
     }
   }
 }

@@ -31,6 +31,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
@@ -168,6 +169,15 @@ class BodyCollectorTest {
   }
 
   @Test
+  void filesAreDeletedUnreadAfterAllRowsWereRemoved() {
+    store.flushAll();
+    LongAdder reads = store.table().countReads(Family.BODIES);
+    collect();
+    assertThat(diskBytes()).isZero();
+    assertThat(reads.sum()).isZero();
+  }
+
+  @Test
   void wrongCountLosesNothing() {
     BodyLog.Segment file = bodies().segments().get(0);
     bodies().garbage().correct(file, file.bytes() - bodies().garbage().bytesOf(file));
@@ -218,6 +228,37 @@ class BodyCollectorTest {
     } while (!writes.isDone());
     writes.join();
     reopen();
+    assertWhole(store, 0);
+  }
+
+  @Test
+  void largeNodeEmptiesSeveralFilesAtOnceAndSurvivesAFailedRead() {
+    store.close();
+    store = TestStore.openWithCpus(TestStore.settings(data), 8);
+    for (int i = 0; i < KEYS; i++) {
+      store.set("k" + i, i + DATA);
+      store.set("k" + i, i + DATA);
+      store.commit();
+      var unused = bodies().segments(); // ends the file
+    }
+    long before = diskBytes();
+    Thread caller = Thread.currentThread();
+    Set<Thread> readers = ConcurrentHashMap.newKeySet();
+    AtomicBoolean hasFailed = new AtomicBoolean();
+    store.table().afterRead =
+        family -> {
+          if (family == Family.BODIES && readers.add(Thread.currentThread())) {
+            Patience.await().until(() -> readers.size() >= 4);
+            if (!Thread.currentThread().equals(caller) && !hasFailed.getAndSet(true)) {
+              throw StoreException.io("a read fails", new IOException("as the test demands"));
+            }
+          }
+        };
+
+    collect();
+
+    assertThat(hasFailed).isTrue();
+    assertThat(diskBytes()).isCloseTo(before / 5, within(200L));
     assertWhole(store, 0);
   }
 

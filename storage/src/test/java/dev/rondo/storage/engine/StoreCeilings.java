@@ -46,7 +46,8 @@ import org.jspecify.annotations.Nullable;
  * second, and the kind of operation.
  *
  * <p>Arguments: an empty directory, the number of rows, and the number of read threads. It leaves a
- * store in {@code store} of which about half of the rows are tombstones.
+ * store in {@code store} of which about half of the rows are tombstones. With a fourth argument, it
+ * measures the collector alone.
  */
 public final class StoreCeilings {
   private static final int VALUE_BYTES = 2000;
@@ -55,8 +56,8 @@ public final class StoreCeilings {
   private static final int READS = 20_000;
   private static final int READS_IN_FLIGHT = 512;
   private static final long TTL_MILLIS = 1_800_000;
-  private static final int COLLECTED_ROWS = 400_000;
-  private static final int COLLECTOR_ROUNDS = 4;
+  private static final int COLLECTED_ROWS = 800_000;
+  private static final int COLLECTOR_ROUNDS = 3;
 
   /** Of the example's 200,000 writes per second, 28,000 create a session. */
   private static final int WRITES_PER_NEW_ROW = 7;
@@ -86,7 +87,13 @@ public final class StoreCeilings {
   }
 
   public static void main(String[] args) {
-    new StoreCeilings(Path.of(args[0]), Integer.parseInt(args[1]), Integer.parseInt(args[2])).run();
+    StoreCeilings stages =
+        new StoreCeilings(Path.of(args[0]), Integer.parseInt(args[1]), Integer.parseInt(args[2]));
+    if (args.length > 3) {
+      stages.withStore("collected", stages::collector);
+    } else {
+      stages.run();
+    }
   }
 
   private void run() {
@@ -95,7 +102,6 @@ public final class StoreCeilings {
     withColdStore(store -> reads(store, 200));
     withColdStore(store -> reads(store, 1000));
     withColdStore(this::sweeper);
-    withStore("collected", this::collector);
   }
 
   private void withColdStore(Consumer<TestStore> stage) {

@@ -29,11 +29,13 @@ import dev.rondo.storage.store.StoreSettings.Fsync;
 import dev.rondo.storage.store.StoreTransaction;
 import dev.rondo.storage.store.VersionHash;
 import dev.rondo.storage.table.Family;
+import dev.rondo.storage.threads.StoreThreads;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.RowVersion;
 import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -127,6 +129,29 @@ public final class TestStore implements AutoCloseable {
       UnaryOperator<BatchSink> aroundSink,
       Consumer<ControlledTable> prepare,
       Machine machine) {
+    return open(settings, rules, aroundSink, prepare, machine, threads -> threads);
+  }
+
+  /** A store that assumes so many CPUs. */
+  static TestStore openWithCpus(StoreSettings settings, int cpus) {
+    UnaryOperator<StoreThreads> pretending =
+        real ->
+            (StoreThreads)
+                Proxy.newProxyInstance(
+                    StoreThreads.class.getClassLoader(),
+                    new Class<?>[] {StoreThreads.class},
+                    (proxy, method, arguments) ->
+                        method.getName().equals("cpus") ? cpus : method.invoke(real, arguments));
+    return open(settings, ExpiryRules.NONE, sink -> sink, table -> {}, () -> "a boot", pretending);
+  }
+
+  private static TestStore open(
+      StoreSettings settings,
+      ExpiryRules rules,
+      UnaryOperator<BatchSink> aroundSink,
+      Consumer<ControlledTable> prepare,
+      Machine machine,
+      UnaryOperator<StoreThreads> aroundThreads) {
     ManualClock clock = new ManualClock(START_MILLIS);
     StoreResources real =
         StoreResources.onDisk(
@@ -145,7 +170,7 @@ public final class TestStore implements AutoCloseable {
             bodies,
             real.guard(),
             real.quarantine(),
-            real.threads(),
+            aroundThreads.apply(real.threads()),
             real.limits(),
             machine);
     return new TestStore(DiskStore.open(settings, controlled, rules, aroundSink), bodies, clock);
