@@ -1,6 +1,5 @@
 package dev.rondo.storage.writebehind;
 
-import java.util.BitSet;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.background.BackgroundBudget;
 import dev.rondo.storage.background.BackgroundJob;
@@ -17,6 +16,7 @@ import dev.rondo.storage.writebehind.BodyEvacuator.Evacuation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
@@ -429,7 +429,7 @@ public final class BodyCollector {
                 int index = found >= 0 ? found : -found - 2;
                 if (index >= 0 && files.get(index).contains(body.id())) {
                   missingBytes[index] -= body.recordBytes();
-used.set(index);
+                  used.set(index);
                 }
               });
     } finally {
@@ -441,7 +441,9 @@ used.set(index);
       users.complete();
       for (int i = 0; i < starts.length; i++) {
         garbage.correct(files.get(i), missingBytes[i]);
-if (!used.get(i)) {evacuator.foundUnused(files.get(i));}
+        if (!used.get(i)) {
+          evacuator.foundUnused(files.get(i));
+        }
       }
     }
   }

@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>Each of its records was moved, or has a head that names another body, or has a verified
- *       {@linkplain GarbageMarks mark}; or a complete census found no head for it. No head returns to a body that it has left, except in a
- *       rollback.
+ *       {@linkplain GarbageMarks mark}; or a complete census found no head for it. No head returns
+ *       to a body that it has left, except in a rollback.
  *   <li>No commit has failed since the first head was read, so there was no rollback.
  *   <li>The table has all these heads, so no crash brings an older one back.
  * </ul>
@@ -202,8 +202,7 @@ public final class BodyEvacuator {
       listed.put(file, all);
       boolean isEmpty = true;
       for (int from = 0; from < all.size() && !mustStop(); from += BATCH_BODIES) {
-        isEmpty &=
-            moveAll(all.subList(from, Math.min(all.size(), from + BATCH_BODIES)), steps);
+        isEmpty &= moveAll(all.subList(from, Math.min(all.size(), from + BATCH_BODIES)), steps);
       }
       return isEmpty && !mustStop();
     }
