@@ -23,6 +23,7 @@ import picocli.CommandLine.Command;
       SoakBenchmark.class,
       ChurnBenchmark.class,
       CompressionBenchmark.class,
+      OverwriteBenchmark.class,
       CommandsBenchmark.class,
       CollectionsBenchmark.class,
       LargeBenchmark.class,
