@@ -26,6 +26,7 @@ import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.keyspace.events.KeyspaceNotifications;
 import dev.rondo.server.keyspace.eviction.MaxMemory;
 import dev.rondo.server.keyspace.expiry.ExpiredFields;
+import dev.rondo.server.process.BusyTime;
 import dev.rondo.server.process.WholeFile;
 import dev.rondo.server.session.ClientPause;
 import dev.rondo.storage.background.BackgroundBudget;
@@ -64,6 +65,7 @@ record NodeParts(
         base.loops().forRequests(),
         () ->
             metrics.server().allReads() + others.forwardedCommands() + others.replicatedBatches());
+    budget.saturation().follow(base.loops().forRequests().stream().map(BusyTime::of).toList());
     MaxMemoryConfig dataLimits =
         new MaxMemoryConfig(
             base.config(),

@@ -43,6 +43,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -296,6 +297,16 @@ final class SimMember implements Inbox {
     announced = address;
   }
 
+  /** An event loop that is saturated and idle in turns, so that compression is deferred. */
+  private static LongSupplier busyHalfOfTheTime(LongSupplier nanoClock) {
+    long turnNanos = 3_000_000_000L;
+    return () -> {
+      long now = nanoClock.getAsLong();
+      return Math.floorDiv(now, 2 * turnNanos) * turnNanos
+          + Math.min(turnNanos, Math.floorMod(now, 2 * turnNanos));
+    };
+  }
+
   void start() {
     machine.start(
         self -> {
@@ -306,6 +317,7 @@ final class SimMember implements Inbox {
           real.flushedRows().retainFor(undoMillis);
           // as if there were always clients; the budget's own thread shows their delay
           real.budget().follow(List.of(), self.nanoClock());
+          real.budget().saturation().follow(List.of(busyHalfOfTheTime(self.nanoClock())));
           probe = new StoreProbe(real, threads);
           WatchedStore opened =
               new WatchedStore(probe, disk, simulation, self.scheduler(), slowPercent, watcher());

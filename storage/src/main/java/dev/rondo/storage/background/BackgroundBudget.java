@@ -36,6 +36,7 @@ public final class BackgroundBudget implements AutoCloseable {
 
   private final StoreThreads threads;
   private final StoreThreads.Serial thread;
+  private final Saturation saturation;
   private final Map<BackgroundJob, JobAccount> byJob = new EnumMap<>(BackgroundJob.class);
 
   /** In the order of priority. */
@@ -70,11 +71,16 @@ public final class BackgroundBudget implements AutoCloseable {
   public BackgroundBudget(StoreThreads threads) {
     this.threads = threads;
     this.thread = threads.serial("rondo-budget");
+    this.saturation = new Saturation(threads::nanoTime);
     int cpus = threads.cpus();
     this.rate = new BudgetRate(cpus);
     for (BackgroundJob job : BackgroundJob.values()) {
       byJob.put(job, new JobAccount(job, this, threads, cpus));
     }
+  }
+
+  public Saturation saturation() {
+    return saturation;
   }
 
   public JobAccount of(BackgroundJob job) {

@@ -8,6 +8,7 @@
  *   BackgroundBudget  distributes the rate among the accounts
  *   BudgetRate        adapts the rate to the delay of clients
  *   ClientDelay       measures that delay
+ *   Saturation        detects an event loop without spare time, which defers compression
  * </pre>
  *
  * <p>In this module it may use {@code threads}.

@@ -46,6 +46,7 @@ public final class Dictionaries implements Decompressor, AutoCloseable {
   private final BitSet flushed = new BitSet();
 
   private volatile @Nullable Current current;
+  private volatile boolean isDeferred;
   private volatile double expectedShare = 1;
 
   @GuardedBy("this")
@@ -63,7 +64,7 @@ public final class Dictionaries implements Decompressor, AutoCloseable {
 
   /** The compressed body of an entry; null if it is to be stored plain. */
   public byte @Nullable [] compress(Key key, Entry entry) {
-    return current == null
+    return !isCompressing()
         ? null
         : compress(
             key,
@@ -86,7 +87,9 @@ public final class Dictionaries implements Decompressor, AutoCloseable {
     return body;
   }
 
-  /** A stored body as a new write would store it; null if it cannot be decompressed. */
+  /**
+   * A stored body with the current dictionary, or else plain; null if it cannot be decompressed.
+   */
   public byte @Nullable [] recompress(Key key, byte[] stored) {
     byte[] plain = plain(stored);
     return plain == null
@@ -192,6 +195,16 @@ public final class Dictionaries implements Decompressor, AutoCloseable {
 
   public boolean hasCurrent() {
     return current != null;
+  }
+
+  /** Has new bodies stored plain while there is no CPU time to spare. */
+  public void defer(boolean defers) {
+    isDeferred = defers;
+  }
+
+  /** Whether new bodies are compressed. */
+  public boolean isCompressing() {
+    return current != null && !isDeferred;
   }
 
   /** The ids of the dictionaries that no later write will use, the oldest first. */

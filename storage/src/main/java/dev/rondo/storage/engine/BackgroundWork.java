@@ -56,6 +56,7 @@ final class BackgroundWork {
     threads.every(SpaceReclaimer.TICK_MILLIS, "reclaiming disk space", parts.reclaimer::tick);
     threads.every(COLLECT_MILLIS, "collecting the garbage of bodies", parts.collector::tick);
     threads.every(DictionaryLearner.TICK_MILLIS, "learning a dictionary", parts.learner::tick);
+    threads.every(COLLECT_MILLIS, "compressing the backlog", parts.compressor::tick);
     threads.every(RETRY_MILLIS, "writing the log again", parts.commits::tryAgain);
     threads.every(PURGE_MILLIS, "purging flushed databases", this::purge);
     threads.every(RECHECK_MILLIS, "reading unreadable rows again", this::readAgain);
@@ -69,6 +70,7 @@ final class BackgroundWork {
       parts.writer.writeSoon();
     }
     parts.shares.share(parts.memory);
+    parts.backlog.tick();
     try {
       if (isSweeping.compareAndSet(false, true)) {
         parts.budget.of(BackgroundJob.SWEEPING).charge(this::sweep);

@@ -53,8 +53,10 @@ import dev.rondo.storage.table.Table;
 import dev.rondo.storage.table.TableRows;
 import dev.rondo.storage.table.UnreadableRows;
 import dev.rondo.storage.threads.StoreThreads;
+import dev.rondo.storage.writebehind.BacklogCompressor;
 import dev.rondo.storage.writebehind.BodyCollector;
 import dev.rondo.storage.writebehind.BodyEvacuator;
+import dev.rondo.storage.writebehind.CompressionBacklog;
 import dev.rondo.storage.writebehind.DatabasePurger;
 import dev.rondo.storage.writebehind.DictionaryLearner;
 import dev.rondo.storage.writebehind.GenerationWriter;
@@ -116,6 +118,8 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
   final BodyEvacuator evacuator;
   final BodyCollector collector;
   final SpaceReclaimer reclaimer;
+  final CompressionBacklog backlog;
+  final BacklogCompressor compressor;
   final DictionaryLearner learner;
   final LostWrites lostWrites;
 
@@ -231,11 +235,24 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
             bodies, evacuator, census, writer, commits, guard, counts, budget, bodyFileBytes);
     reclaimer =
         new SpaceReclaimer(writer, table, bodies, collector, memory, commits, guard, counts);
+    backlog = new CompressionBacklog(bodies, budget.saturation(), guard, table, bodyFileBytes);
+    compressor =
+        new BacklogCompressor(
+            backlog,
+            bodies,
+            mover,
+            collector,
+            commits,
+            writer,
+            guard,
+            budget.of(BackgroundJob.COMPRESSION),
+            bodyFileBytes);
     learner =
         new DictionaryLearner(
             bodies,
             new BodySampler(bodies, table, lookup, databases, unreadable),
             collector,
+            backlog,
             writer,
             clock,
             budget.of(BackgroundJob.COMPRESSION),
@@ -435,6 +452,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
   public void close() {
     table.cancelCompaction();
     evacuator.cancel();
+    compressor.cancel();
     budget.close();
     threads.close();
     backpressure.fail(StoreException.closed());
@@ -455,6 +473,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
         lostWrites.noteAllForced();
       }
       MetaRows.leaveLeaves(table, leaves);
+      backlog.save();
       table.flush();
     } catch (StoreException e) {
       LOG.warn("the leaves of slots are not kept for the next start: {}", e.getMessage());

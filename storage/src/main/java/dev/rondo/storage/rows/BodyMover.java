@@ -1,5 +1,6 @@
 package dev.rondo.storage.rows;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.rondo.storage.bodies.BodyLog;
 import dev.rondo.storage.bodies.BodyRecord;
 import dev.rondo.storage.change.PhysicalDatabases;
@@ -55,20 +56,50 @@ public final class BodyMover {
     return lookup.whileLocked(
         head,
         row -> {
-          Body body = row.body();
-          // a row that awaits its purge must not change, because its id is given to another one
-          if (body == null || !body.isAt(position) || !databases.isKept(head.key().database())) {
+          Body body = liveBody(head, row, position);
+          if (body == null) {
             return !row.isUnreadable();
           }
           if (record != null) {
-            appended.accept(move(record, row, body, recoder));
+            appended.accept(move(record, row, body, recoder.recode(record, body)));
           }
           return record != null;
         });
   }
 
-  private int move(BodyRecord record, StoredRow row, Body body, Recoder recoder) {
-    byte[] recoded = recoder.recode(record, body);
+  /** Replaces a live plain body with a compressed copy. One that does not shrink stays. */
+  public void compress(BodyRecord record, long position) {
+    if (record.at(position).isCompressed()) {
+      return;
+    }
+    Loaded head = head(record.key());
+    var unused =
+        lookup.whileLocked(
+            head,
+            row -> {
+              Body body = liveBody(head, row, position);
+              if (body != null) {
+                byte[] plain = record.body();
+                byte[] stored = bodies.dictionaries().recompress(record.key(), plain);
+                if (stored != null && stored.length < plain.length) {
+                  move(record, row, body, stored);
+                }
+              }
+              return true;
+            });
+  }
+
+  /** Returns the row's body if it is at a position and may be moved. */
+  private @Nullable Body liveBody(Loaded head, StoredRow row, long position) {
+    Body body = row.body();
+    // a row that awaits its purge must not change, because its id is given to another one
+    return body != null && body.isAt(position) && databases.isKept(head.key().database())
+        ? body
+        : null;
+  }
+
+  @CanIgnoreReturnValue
+  private int move(BodyRecord record, StoredRow row, Body body, byte @Nullable [] recoded) {
     Body moved = bodies.append(recoded == null ? record : BodyRecord.of(record.key(), recoded));
     RowChange change = RowChange.moveBody(record.key(), row, moved);
     if (recoded != null) {

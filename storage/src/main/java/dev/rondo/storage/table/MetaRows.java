@@ -10,6 +10,7 @@ import dev.rondo.storage.store.SlotLeaves;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 
 /** The rows of the column family {@code meta}, and how they are read when a store opens. */
@@ -36,6 +37,7 @@ public final class MetaRows {
 
   private static final byte[] SETTLED = "settled".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] LEAVES = "leaves".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] BACKLOG = "backlog".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] OPENS = "opens".getBytes(StandardCharsets.US_ASCII);
 
   private MetaRows() {}
@@ -183,6 +185,18 @@ public final class MetaRows {
   public static long readLastMove(Table table) {
     byte[] stored = table.get(Family.META, LAST_MOVE);
     return stored == null ? 0 : ByteBuffer.wrap(stored).getLong();
+  }
+
+  /** The position of the body log from which bodies may await their compression. */
+  public static OptionalLong readBacklog(Table table) {
+    byte[] stored = table.get(Family.META, BACKLOG);
+    return stored == null
+        ? OptionalLong.empty()
+        : OptionalLong.of(ByteBuffer.wrap(stored).getLong());
+  }
+
+  public static void putBacklog(Table table, long position) {
+    table.put(Family.META, BACKLOG, ByteBuffer.allocate(Long.BYTES).putLong(position).array());
   }
 
   public static DatabaseMap readDatabases(Table table, int databases) {

@@ -29,10 +29,10 @@ public final class PlatformThreads implements StoreThreads {
   private static final long IDLE_SECONDS = 60;
 
   /**
-   * For the purger, the sweeper, the collector, the reclaimer, the learner, and the forcing of the
-   * log each second.
+   * For the purger, the sweeper, the collector, the reclaimer, the learner, the compressor, and the
+   * forcing of the log each second.
    */
-  private static final int TIMER_THREADS = 6;
+  private static final int TIMER_THREADS = 7;
 
   /** Few, because scans mostly use the CPU, which clients need more. */
   private static final int SCAN_THREADS = 2;

@@ -20,6 +20,7 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -111,6 +112,8 @@ public final class BodyCollector {
   /** The bodies that are to be compressed anew; null for none. */
   private final AtomicReference<@Nullable Range> toRewrite = new AtomicReference<>();
 
+  private final AtomicBoolean hasEmptyFiles = new AtomicBoolean();
+
   /** The files that the last tick has emptied. */
   @GuardedBy("this")
   private @Nullable Evacuation emptied;
@@ -187,6 +190,8 @@ public final class BodyCollector {
       empty(choose(average + (1 - average) / 16, wanted));
     } else if (range != null) {
       rewriteSome(range);
+    } else if (hasEmptyFiles.getAndSet(false) && census.knowsAllHeads()) {
+      empty(choose(0, Long.MAX_VALUE));
     } else if (dictionaries.isDue() && census.knowsAllHeads()) {
       recount(BackgroundJob.COLLECTION);
       empty(choose(0, Long.MAX_VALUE)); // files without live bodies
@@ -205,15 +210,23 @@ public final class BodyCollector {
     toRewrite.updateAndGet(new Range(0, bodies.end(), true)::with);
   }
 
+  /** Has a round delete the files without live bodies, however little garbage there is. */
+  void deleteEmptyFiles() {
+    hasEmptyFiles.set(true);
+  }
+
   public boolean isRewriting() {
     return dueRewrite() != null;
   }
 
-  /** An automatic rewrite waits for a current dictionary, unless it has to make room for one. */
+  /**
+   * An automatic rewrite waits until new bodies are compressed, unless it has to make room for a
+   * dictionary.
+   */
   private @Nullable Range dueRewrite() {
     Range range = toRewrite.get();
     Dictionaries all = bodies.dictionaries();
-    boolean waits = !all.hasCurrent() && all.count() < DictionaryLearner.MAX_DICTIONARIES;
+    boolean waits = !all.isCompressing() && all.count() < DictionaryLearner.MAX_DICTIONARIES;
     return range != null && (range.isForced() || !waits) ? range : null;
   }
 
@@ -261,7 +274,7 @@ public final class BodyCollector {
    */
   private byte @Nullable [] recompress(BodyRecord record, Body body, boolean rewrites) {
     Dictionaries all = bodies.dictionaries();
-    if (body.dictionary() == all.currentId() || !(rewrites || all.hasCurrent())) {
+    if (body.dictionary() == all.currentId() || !(rewrites || all.isCompressing())) {
       return null;
     }
     byte[] stored = all.recompress(record.key(), record.body());

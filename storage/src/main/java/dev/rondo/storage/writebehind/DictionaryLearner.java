@@ -42,18 +42,11 @@ public final class DictionaryLearner implements Compression {
   /** A change of the compressed size by this factor is no accident. */
   private static final double DRIFT = 1.25;
 
-  /** The values that were written without a dictionary are compressed afterwards, up to so many. */
-  private static final long MAX_BACKLOG_BYTES = 256 << 20;
-
-  /** Fewer are not worth reading all heads; nor is less than a fiftieth of the body log. */
-  private static final long MIN_BACKLOG_BYTES = 256 << 10;
-
-  private static final int MIN_BACKLOG_SHARE = 50;
-
   private final BodyLog bodies;
   private final Dictionaries dictionaries;
   private final BodySampler sampler;
   private final BodyCollector collector;
+  private final CompressionBacklog backlog;
   private final TableWriter writer;
   private final InstantSource clock;
   private final JobAccount account;
@@ -82,9 +75,9 @@ public final class DictionaryLearner implements Compression {
   @GuardedBy("this")
   private boolean wasSampleSmall;
 
-  /** The position of the body log since which there has been no current dictionary. */
+  /** Whether the backlog of an earlier process needs a dictionary, even if nothing is written. */
   @GuardedBy("this")
-  private long backlogStart;
+  private boolean hasInheritedBacklog;
 
   /**
    * @param isAllowed whether the format and the free disk space allow another dictionary
@@ -94,6 +87,7 @@ public final class DictionaryLearner implements Compression {
       BodyLog bodies,
       BodySampler sampler,
       BodyCollector collector,
+      CompressionBacklog backlog,
       TableWriter writer,
       InstantSource clock,
       JobAccount account,
@@ -108,7 +102,8 @@ public final class DictionaryLearner implements Compression {
     this.clock = clock;
     this.isAllowed = isAllowed;
     this.minSamples = minSamples;
-    this.backlogStart = dictionaries.count() == 0 ? 0 : bodies.end();
+    this.backlog = backlog;
+    this.hasInheritedBacklog = !backlog.isNegligible();
   }
 
   @Override
@@ -130,7 +125,10 @@ public final class DictionaryLearner implements Compression {
 
   @Override
   public Stats stats() {
-    boolean isRewriting = rewrites.get() > 0 || collector.isRewriting();
+    boolean isRewriting =
+        rewrites.get() > 0
+            || collector.isRewriting()
+            || (dictionaries.hasCurrent() && !backlog.isEmpty());
     BodyUsage usage = bodies.usage();
     return new Stats(
         usage.ratio(),
@@ -143,9 +141,6 @@ public final class DictionaryLearner implements Compression {
   /** To be called regularly, on a thread that may wait for the disk. */
   public synchronized void tick() {
     ticksSinceAttempt++;
-    if (dictionaries.hasCurrent()) {
-      backlogStart = bodies.end();
-    }
     int requests = rewrites.get();
     if (requests > 0) {
       beginRewrite(requests);
@@ -189,8 +184,11 @@ public final class DictionaryLearner implements Compression {
 
   @GuardedBy("this")
   private boolean isDue() {
-    if (newWrites() < minSamples) {
+    if (newWrites() < minSamples && !hasInheritedBacklog) {
       return false;
+    }
+    if (dictionaries.hasCurrent() && !dictionaries.isCompressing()) {
+      return false; // a better dictionary can wait for spare CPU time
     }
     boolean isWanted =
         !dictionaries.hasCurrent()
@@ -204,8 +202,10 @@ public final class DictionaryLearner implements Compression {
   private boolean hasDrifted() {
     double stored = 0;
     double saved = 0;
+    long deferredUpTo = backlog.end();
     for (RecentBodies.Write write : bodies.recent().since(writesAtAttempt)) {
-      if (!sampler.isIncompressible(write.key(), write.body())) {
+      if (write.body().id() >= deferredUpTo
+          && !sampler.isIncompressible(write.key(), write.body())) {
         stored += write.body().recordBytes() - BodyRecord.headerBytes(write.key());
         saved += write.body().savedBytes();
       }
@@ -223,7 +223,8 @@ public final class DictionaryLearner implements Compression {
     }
     ticksSinceAttempt = 0;
     pauseTicks = Math.min(MAX_PAUSE_TICKS, 2 * pauseTicks);
-    boolean hadNone = !dictionaries.hasCurrent();
+    hasInheritedBacklog = false;
+    backlog.update();
     JobSteps steps = account.steps();
     boolean isLearned =
         dictionaries.count() < MAX_DICTIONARIES && dictionaries.learn(this::sample, mustImprove);
@@ -232,9 +233,7 @@ public final class DictionaryLearner implements Compression {
       LOG.debug("new values use compression dictionary {}", dictionaries.currentId());
       learnedMillis = clock.millis();
       pauseTicks = 2;
-      if (hadNone) {
-        compressBacklog();
-      }
+      backlog.update();
     }
     if (isLearned || dictionaries.count() >= MAX_DICTIONARIES) {
       limitDictionaries();
@@ -249,15 +248,6 @@ public final class DictionaryLearner implements Compression {
     wasSampleSmall =
         sample.bodies().size() < RecentBodies.CAPACITY / 2 && newWrites() < RecentBodies.CAPACITY;
     return sample;
-  }
-
-  @GuardedBy("this")
-  private void compressBacklog() {
-    long end = bodies.end();
-    long start = Math.max(backlogStart, end - MAX_BACKLOG_BYTES);
-    if (end - start >= Math.max(MIN_BACKLOG_BYTES, bodies.diskBytes() / MIN_BACKLOG_SHARE)) {
-      collector.rewrite(start, end);
-    }
   }
 
   private void limitDictionaries() {

@@ -1,0 +1,97 @@
+package dev.rondo.storage.writebehind;
+
+import dev.rondo.storage.background.JobAccount;
+import dev.rondo.storage.background.JobSteps;
+import dev.rondo.storage.bodies.BodyLog;
+import dev.rondo.storage.commit.CommitQueue;
+import dev.rondo.storage.commit.DiskGuard;
+import dev.rondo.storage.rows.BodyMover;
+
+/**
+ * Replaces the live bodies of the {@link CompressionBacklog} with compressed copies, the oldest
+ * first. Bodies that do not shrink stay where they are. The {@link BodyCollector} frees the space.
+ * Thread-safe; not for event loops.
+ */
+public final class BacklogCompressor {
+  /** About a millisecond of work, which is committed together. */
+  private static final int STEP_BYTES = 64 << 10;
+
+  /** The copies leave room for so many files of the clients' writes. */
+  private static final int RESERVED_FILES = 8;
+
+  private final CompressionBacklog backlog;
+  private final BodyLog bodies;
+  private final BodyMover mover;
+  private final BodyCollector collector;
+  private final CommitQueue commits;
+  private final TableWriter writer;
+  private final DiskGuard guard;
+  private final JobAccount account;
+  private final long fileBytes;
+  private volatile boolean isCancelled;
+
+  /**
+   * @param fileBytes about how long a file of the body log gets
+   */
+  public BacklogCompressor(
+      CompressionBacklog backlog,
+      BodyLog bodies,
+      BodyMover mover,
+      BodyCollector collector,
+      CommitQueue commits,
+      TableWriter writer,
+      DiskGuard guard,
+      JobAccount account,
+      long fileBytes) {
+    this.backlog = backlog;
+    this.bodies = bodies;
+    this.mover = mover;
+    this.collector = collector;
+    this.commits = commits;
+    this.writer = writer;
+    this.guard = guard;
+    this.account = account;
+    this.fileBytes = fileBytes;
+  }
+
+  /** Works until the backlog is empty, or has to wait. */
+  public synchronized void tick() {
+    backlog.saveIfMoved();
+    if (!isDue()) {
+      return;
+    }
+    JobSteps steps = account.steps();
+    long start = backlog.start();
+    long end = backlog.end();
+    commits.commitAndWait(); // so that the files have the whole range
+    while (backlog.start() < end && isDue()) {
+      long next = bodies.readInOrder(backlog.start(), STEP_BYTES, mover::compress);
+      commits.commitAndWait();
+      if (bodies.dictionaries().hasCurrent()) { // otherwise the step may have left some plain
+        backlog.advance(next == 0 ? end : Math.min(next, end));
+      }
+      backlog.saveIfMoved();
+      if (writer.isBehind()) {
+        writer.writeAll();
+      }
+      steps.pause();
+    }
+    if (backlog.start() - start >= fileBytes) {
+      collector.deleteEmptyFiles();
+    }
+  }
+
+  private boolean isDue() {
+    return !isCancelled
+        && !backlog.isEmpty()
+        && bodies.dictionaries().isCompressing()
+        && commits.failure() == null
+        && !writer.isFailing()
+        && guard.roomBytes() > RESERVED_FILES * fileBytes;
+  }
+
+  /** Ends the work in progress early, now and in future. */
+  public void cancel() {
+    isCancelled = true;
+  }
+}
