@@ -81,7 +81,7 @@ public final class ParallelReads {
     private final CompletableFuture<Boolean> allEnded = new CompletableFuture<>();
 
     Batch(List<K> keys, Function<K, V> read) {
-      this.keys = keys;
+      this.keys = List.copyOf(keys); // a helper may begin after the caller has reused its list
       this.read = read;
       this.values = new AtomicReferenceArray<>(keys.size());
     }

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 final class Overwrites {
   private static final int WRITES_PER_COMMIT = 64;
   private static final int IN_FLIGHT = 256;
+  private static final int MAX_EVICTIONS = 1000;
 
   /** A round frees this share of the garbage. */
   private static final int ROUND_DIVISOR = 6;
@@ -89,7 +90,19 @@ final class Overwrites {
   void prepareColdRound() {
     fillDisk();
     store.writeTable();
-    store.evict();
+    // the store's timer may end an eviction early
+    for (int tries = 0; hasCachedHeads(); tries++) {
+      if (tries == MAX_EVICTIONS) {
+        throw new IllegalStateException("the cache cannot be emptied");
+      }
+      store.evict();
+    }
+  }
+
+  private boolean hasCachedHeads() {
+    return random
+        .ints(1000, 0, sessions)
+        .anyMatch(row -> store.store.parts().memory.peek(StoreCeilings.key(row)) != null);
   }
 
   private void fillDisk() {

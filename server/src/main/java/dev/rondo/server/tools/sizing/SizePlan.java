@@ -236,7 +236,7 @@ public record SizePlan(
         (long) diskTraffic,
         cores / up / Math.min(machine.cores(), MAX_USED_CORES),
         diskTraffic / machine.diskBandwidth(),
-        Ceilings.uses(writes, ends, diskReads, threads, machine.diskMillis()));
+        Ceilings.uses(writes, ends, diskReads, threads, machine));
   }
 
   /** Whether no resource is used beyond the target. */

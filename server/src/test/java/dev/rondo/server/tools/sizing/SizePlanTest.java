@@ -101,6 +101,15 @@ class SizePlanTest {
   }
 
   @Test
+  void theCollectorLimitsManyWritesOnASlowDisk() {
+    SizePlan.Load writes = new SizePlan.Load(1_000, 1_900, 1, 0, 0, 200_000, 0, true, 3, 1);
+
+    SizePlan plan = SizePlan.of(writes, machine(8, Long.MAX_VALUE, 5));
+
+    assertThat(plan.degraded().limit().resource()).isEqualTo("collector");
+  }
+
+  @Test
   void coresBeyondTheEventLoopsDoNotCount() {
     SizePlan.Load load = load(2_000_000, 0, 1);
 
