@@ -40,6 +40,21 @@ final class ForwardedScriptTest {
   }
 
   @Test
+  void senderDoesNotEvictAScriptThatItForwards() {
+    sender.scripts.clear();
+    sender.scripts.evaluated(sender.scripts.of(Bytes.of(SCRIPT)));
+    for (int i = 1; i <= 600; i++) {
+      sender.scripts.evaluated(sender.scripts.of(Bytes.of("return " + i)));
+      if (i % 50 == 0) {
+        assertThat(sender.run(call)).isEqualTo(":" + i / 50 + "\r\n");
+      }
+    }
+    receiver.scripts.clear();
+
+    assertThat(sender.run(call)).isEqualTo(":13\r\n");
+  }
+
+  @Test
   void textAlwaysTravelsDuringAnUpgrade() {
     cluster.ring.lacking.add(Feature.SCRIPTS_BY_HASH);
 

@@ -151,6 +151,11 @@ final class EvalCommand {
     cache.evaluated(script);
   }
 
+  /** Keeps the script of an EVALSHA that another node ran from being evicted here as unused. */
+  void knownRanElsewhere(byte[][] arguments, Session session, byte[] reply) {
+    var unused = cache.find(Bytes.text(arguments[SCRIPT]));
+  }
+
   /** Compiles a script on a script thread, and returns its SHA-1 if that succeeds. */
   void load(Invocation call) {
     Script script = cache.of(call.argument(2));

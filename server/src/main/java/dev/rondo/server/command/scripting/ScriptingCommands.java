@@ -95,6 +95,7 @@ public final class ScriptingCommands {
             .mayWriteWhen(eval::knownMayWrite)
             .keys(keys("RW", "access", "update"))
             .forwardedAs(eval::forwarded)
+            .afterForwarding(eval::knownRanElsewhere)
             .since("2.6.0")
             .summary("Runs a script that the server knows, by its SHA-1."),
         reading("eval_ro", call -> eval.eval(call, true))
@@ -103,6 +104,7 @@ public final class ScriptingCommands {
             .summary("Runs a script that only reads."),
         reading("evalsha_ro", call -> eval.evalSha(call, true))
             .forwardedAs(eval::forwarded)
+            .afterForwarding(eval::knownRanElsewhere)
             .keys(keys("RO", "access"))
             .summary("Runs a script that only reads and that the server knows, by its SHA-1."),
         script(),
