@@ -183,7 +183,7 @@ public final class BodyCollector {
     long allowed = allowedBytesIfDue();
     if (allowed >= 0) {
       recountIfIncomplete();
-      long garbage = garbageBytes();
+      long garbage = beginRound();
       // a little above the average, so that equal files are all taken
       double average = 1 - (double) garbage / Math.max(1, bodies.diskBytes());
       long wanted = Math.max(garbage - (long) (KEPT_SHARE * allowed), PORTION_FILES * fileBytes);
@@ -211,7 +211,7 @@ public final class BodyCollector {
   }
 
   /** Has a round delete the files without live bodies, however little garbage there is. */
-  void deleteEmptyFiles() {
+  public void deleteEmptyFiles() {
     hasEmptyFiles.set(true);
   }
 
@@ -294,6 +294,7 @@ public final class BodyCollector {
     deleteEmptied();
     commits.commitAndWait(); // only committed changes are counted
     recountIfIncomplete();
+    var unused = beginRound();
     empty(choose(IDLE_SHARE, wantedBytes));
     deleteEmptied();
   }
@@ -330,17 +331,23 @@ public final class BodyCollector {
     return garbage > allowed && garbage - leftBytes > worthwhile ? allowed : -1;
   }
 
+  /** Returns the garbage, which the round has left until it frees some. */
+  @GuardedBy("this")
+  private long beginRound() {
+    hasBegun = true;
+    ticksWithGarbage = 0;
+    leftBytes = garbageBytes();
+    return leftBytes;
+  }
+
   /**
-   * Begins a round, and returns its files, the emptiest first.
+   * The files with garbage that are to be emptied, the emptiest first.
    *
    * @param maxShare of live bodies in a file
    */
   @GuardedBy("this")
   private Deque<Counted> choose(double maxShare, long wantedBytes) {
     Deque<Counted> round = new ArrayDeque<>();
-    hasBegun = true;
-    ticksWithGarbage = 0;
-    leftBytes = garbageBytes();
     if (!census.knowsAllHeads()) {
       LOG.warn("no disk space is freed: the heads in a damaged file may refer to any body");
       return round;
@@ -348,7 +355,7 @@ public final class BodyCollector {
     List<Counted> sparse =
         bodies.segments().stream()
             .map(file -> new Counted(file, bodies.garbage().bytesOf(file)))
-            .filter(file -> file.liveShare() <= maxShare)
+            .filter(file -> file.liveShare() <= maxShare && file.liveShare() < 1)
             .sorted(Comparator.comparingDouble(Counted::liveShare))
             .toList();
     long chosenBytes = 0;
@@ -362,8 +369,18 @@ public final class BodyCollector {
   /** Empties the files of a round, and deletes all but the last portion. */
   @GuardedBy("this")
   private void empty(Deque<Counted> round) {
+    long freeBytes = guard.freeBytes();
+    long end = bodies.end();
     while (!round.isEmpty()) {
       deleteEmptied();
+      // Deleting a file frees nothing while a checkpoint links to it. The moves must not use up the
+      // space that min-free-disk reserves.
+      long movedBytes = bodies.end() - end;
+      if (movedBytes > 0
+          && guard.roomBytes() == 0
+          && freeBytes - guard.freeBytes() > movedBytes / 2) {
+        return;
+      }
       emptied = emptyPortion(round);
     }
   }

@@ -162,16 +162,7 @@ public final class BodyEvacuator {
       List<Candidate> batch = new ArrayList<>();
       boolean isEmpty = true;
       for (long offset = 0; offset < file.bytes(); ) {
-        int passed =
-            bodies.readPart(
-                file,
-                offset,
-                (record, position) -> {
-                  Body body = record.at(position);
-                  if (!marks.take(record.key(), body)) {
-                    batch.add(new Candidate(record.key(), body, record));
-                  }
-                });
+        int passed = readPart(file, offset, marks, batch);
         if (passed == 0) {
           return bodies.has(file) && emptyListed(file, steps);
         }
@@ -186,6 +177,33 @@ public final class BodyEvacuator {
         steps.pause();
       }
       return isEmpty && (marks.isBalanced() || scan(file, GarbageMarks.none(), steps));
+    }
+
+    /** Adds the unmarked records at an offset to a batch. Returns the bytes passed; 0 at damage. */
+    private int readPart(Segment file, long offset, GarbageMarks marks, List<Candidate> batch) {
+      try {
+        return bodies.readPart(
+            file,
+            offset,
+            (record, position) -> {
+              Body body = record.at(position);
+              if (!marks.take(record.key(), body)) {
+                batch.add(new Candidate(record.key(), body, record));
+              }
+            });
+      } catch (StoreException e) {
+        requireDamage(e);
+        LOG.warn("the body log cannot be read at position {}", file.start() + offset, e);
+        return 0;
+      }
+    }
+
+    /** Rethrows any failure other than a damaged or unreadable part of a file. */
+    private static void requireDamage(StoreException failure) {
+      if (failure.kind() != StoreException.Kind.CORRUPT
+          && failure.kind() != StoreException.Kind.IO) {
+        throw failure;
+      }
     }
 
     private boolean mustStop() {
@@ -253,9 +271,7 @@ public final class BodyEvacuator {
         BodyRecord record = bodies.read(position, wanted.body().recordBytes());
         return record != null && record.key().equals(wanted.key()) ? record : null;
       } catch (StoreException e) {
-        if (e.kind() != StoreException.Kind.CORRUPT) {
-          throw e;
-        }
+        requireDamage(e);
         LOG.warn(
             "the body at position {} is damaged; its file stays until its key changes", position);
         return null;

@@ -17,6 +17,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.rows.BodyMover;
 import dev.rondo.storage.rows.RowPublisher;
 import dev.rondo.storage.store.RowKey;
+import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.table.Family;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -260,6 +261,57 @@ class BodyCollectorTest {
     assertThat(hasFailed).isTrue();
     assertThat(diskBytes()).isCloseTo(before / 5, within(200L));
     assertWhole(store, 0);
+  }
+
+  @Test
+  void badSectorInGarbageKeepsNoFile() throws IOException {
+    Path file = onlyFile();
+    store.bodies.badSector = bodies().segments().get(0).start() + 5000;
+    collect();
+    assertThat(file).doesNotExist();
+    assertWhole(store, 0);
+  }
+
+  @Test
+  void startOnAFullDiskMovesNoFileWithoutGarbage() {
+    collect();
+    long position = body("k0").id();
+    store.close();
+    StoreSettings usual = TestStore.settings(data);
+    store =
+        TestStore.open(
+            new StoreSettings(
+                data,
+                16,
+                usual.fsync(),
+                1 << 20,
+                0,
+                32 << 20,
+                Long.MAX_VALUE / 2,
+                2,
+                usual.hintLimits()),
+            sink);
+    store.store.parts().guard.check();
+
+    for (int i = 0; i < 3; i++) {
+      store.store.parts().collector.tick();
+    }
+
+    assertThat(store.store.parts().guard.isFull()).isTrue();
+    assertThat(bodies().segments()).hasSize(1).allMatch(file -> file.contains(position));
+  }
+
+  @Test
+  void deletingEmptyFilesDoesNotExcuseTheGarbageOfOthers() {
+    for (int i = 0; i < 10_500; i++) {
+      store.set("many" + (i % 3 == 0 ? i : 1), DATA.repeat(7)); // a third of each file stays live
+      store.commit();
+    }
+    store.store.parts().collector.deleteEmptyFiles();
+    for (int i = 0; i < 135; i++) {
+      store.store.parts().collector.tick();
+    }
+    assertThat(diskBytes()).isLessThan(2 * store.store.bytes(0));
   }
 
   @Test

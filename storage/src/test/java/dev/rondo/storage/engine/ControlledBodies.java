@@ -19,6 +19,9 @@ final class ControlledBodies implements BodyFiles {
   /** Whether appends write half of their bytes, and fail. */
   volatile boolean failing;
 
+  /** A position of the log that cannot be read; -1 for none. */
+  volatile long badSector = -1;
+
   ControlledBodies(BodyFiles inner, ControlledTable table) {
     this.inner = inner;
     this.table = table;
@@ -62,6 +65,9 @@ final class ControlledBodies implements BodyFiles {
 
   @Override
   public byte @Nullable [] read(long start, long offset, int length) throws IOException {
+    if (start + offset <= badSector && badSector < start + offset + length) {
+      throw new IOException("as the test demands");
+    }
     byte[] bytes = inner.read(start, offset, length);
     table.afterRead.accept(Family.BODIES);
     return bytes;
