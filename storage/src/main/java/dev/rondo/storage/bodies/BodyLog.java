@@ -258,6 +258,15 @@ public final class BodyLog implements AutoCloseable {
     }
   }
 
+  /** The file that has a position, or else the next one, with its present length; null for none. */
+  public @Nullable Segment fileFrom(long position) {
+    Map.Entry<Long, Long> file = lengths.floorEntry(position);
+    if (file == null || position >= file.getKey() + file.getValue()) {
+      file = lengths.higherEntry(position);
+    }
+    return file == null ? null : new Segment(file.getKey(), file.getValue());
+  }
+
   /** The length of the files from a position on. */
   public long bytesFrom(long position) {
     return lengths.entrySet().stream()

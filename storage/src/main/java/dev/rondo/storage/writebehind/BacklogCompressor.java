@@ -1,5 +1,6 @@
 package dev.rondo.storage.writebehind;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.background.JobAccount;
 import dev.rondo.storage.background.JobSteps;
 import dev.rondo.storage.bodies.BodyLog;
@@ -19,6 +20,9 @@ public final class BacklogCompressor {
   /** The copies leave room for so many files of the clients' writes. */
   private static final int RESERVED_FILES = 8;
 
+  /** Emptier files are left to the collector, which compresses the bodies that it moves. */
+  private static final double MAX_GARBAGE_SHARE = 0.95;
+
   private final CompressionBacklog backlog;
   private final BodyLog bodies;
   private final BodyMover mover;
@@ -29,6 +33,10 @@ public final class BacklogCompressor {
   private final JobAccount account;
   private final long fileBytes;
   private volatile boolean isCancelled;
+
+  /** The start of the file of the last step. */
+  @GuardedBy("this")
+  private long begunFile;
 
   /**
    * @param fileBytes about how long a file of the body log gets
@@ -65,7 +73,7 @@ public final class BacklogCompressor {
     long end = backlog.end();
     commits.commitAndWait(); // so that the files have the whole range
     while (backlog.start() < end && isDue()) {
-      long next = bodies.readInOrder(backlog.start(), STEP_BYTES, mover::compress);
+      long next = step(backlog.start());
       commits.commitAndWait();
       if (bodies.dictionaries().hasCurrent()) { // otherwise the step may have left some plain
         backlog.advance(next == 0 ? end : Math.min(next, end));
@@ -79,6 +87,19 @@ public final class BacklogCompressor {
     if (backlog.start() - start >= fileBytes) {
       collector.deleteEmptyFiles();
     }
+  }
+
+  /** Returns where to continue; 0 at the end of the log. */
+  @GuardedBy("this")
+  private long step(long position) {
+    BodyLog.Segment file = bodies.fileFrom(position);
+    if (file != null && file.start() != begunFile) { // later, its own moves would empty the file
+      begunFile = file.start();
+      if (bodies.garbage().bytesOf(file) > MAX_GARBAGE_SHARE * file.bytes()) {
+        return file.start() + file.bytes();
+      }
+    }
+    return bodies.readInOrder(position, STEP_BYTES, mover::compress);
   }
 
   private boolean isDue() {

@@ -286,6 +286,21 @@ class CompressionTest {
   }
 
   @Test
+  void aNearlyEmptyFileOfTheBacklogIsLeftToTheCollector() {
+    write("sparse", 0, 100);
+    IntStream.range(1, 100).forEach(i -> delete("sparse" + i));
+    store.commit();
+    var unused = parts().bodies.segments(); // ends the file
+    write("early", 0, 1000);
+    store.compressing();
+    tickUntil(() -> compressed("early") == 1000);
+    assertThat(compressed("sparse")).isZero();
+
+    parts().collector.collectAll();
+    assertThat(compressed("sparse")).isOne();
+  }
+
+  @Test
   void theFilesOfACompressedBacklogAreDeleted() {
     write("early", 0, 33_000);
     long plainBytes = parts().bodies.diskBytes();
