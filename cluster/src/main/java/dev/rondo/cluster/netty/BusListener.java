@@ -40,6 +40,7 @@ public final class BusListener implements AutoCloseable {
 
   private final EventLoopGroup loops;
   private final EventLoop gossipLoop;
+  private final LoopBalancer balancer;
   private final AtomicInteger handshakes = new AtomicInteger();
   private final ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
   private final Set<ServedConnection> connections = ConcurrentHashMap.newKeySet();
@@ -53,7 +54,8 @@ public final class BusListener implements AutoCloseable {
    * @param loops shared with the rest of the server; all are {@link SingleThreadEventLoop}s
    * @param gossipLoop serves the connections for gossip; also a {@link SingleThreadEventLoop}
    */
-  public BusListener(EventLoopGroup loops, EventLoop gossipLoop) {
+  public BusListener(EventLoopGroup loops, EventLoop gossipLoop, LoopBalancer balancer) {
+    this.balancer = balancer;
     this.loops = loops;
     this.gossipLoop = gossipLoop;
   }
@@ -139,10 +141,10 @@ public final class BusListener implements AutoCloseable {
       handshakes.decrementAndGet();
       boolean gossip = remote.connectionClass() == ConnectionClass.GOSSIP;
       EventLoop loop = gossip ? gossipLoop : channel.eventLoop();
-      CommitGate gate = to.gates.of(loop);
+      LoopAffinity affinity = new LoopAffinity(channel, loop, balancer, LoopBalancer.Kind.PEER);
       ServedConnection connection =
           new ServedConnection(
-              channel, loop, remote, to.context, to.inbox, gate, connections::remove);
+              channel, affinity, remote, to.context, to.inbox, to.gates, connections::remove);
       connections.add(connection);
       if (gossip && !channel.eventLoop().equals(loop)) {
         channel.config().setAutoRead(false); // the rest runs on the other event loop

@@ -317,7 +317,7 @@ final class Link implements Wire.Owner {
   }
 
   private Wire opened(Channel with, RemoteNode node) {
-    Wire opened = new Wire(with, loop, node, shared.context(), this);
+    Wire opened = new Wire(with, node, shared.context(), this);
     remote = node;
     contact = Contact.with(node.node());
     wire = opened;

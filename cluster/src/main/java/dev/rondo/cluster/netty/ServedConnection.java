@@ -1,5 +1,6 @@
 package dev.rondo.cluster.netty;
 
+import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.ForwardMessages;
 import dev.rondo.cluster.transport.ForwardMessages.ForwardReply;
 import dev.rondo.cluster.transport.Frame;
@@ -33,11 +34,16 @@ final class ServedConnection implements Wire.Owner {
   private final RemoteNode remote;
   private final BusContext context;
   private final Inbox inbox;
-  private final CommitGate gate;
+  private final CommitGates gates;
+  private final LoopAffinity affinity;
   private final Consumer<ServedConnection> whenClosed;
   private final Wire wire;
   private final Lateness lateness = new Lateness();
   private final long openedMillis;
+
+  /** That of the event loop that serves the connection. */
+  private CommitGate gate;
+
   private boolean paused;
 
   /** Of the replies that the gate has not counted. */
@@ -45,20 +51,22 @@ final class ServedConnection implements Wire.Owner {
 
   ServedConnection(
       Channel channel,
-      EventLoop loop,
+      LoopAffinity affinity,
       RemoteNode remote,
       BusContext context,
       Inbox inbox,
-      CommitGate gate,
+      CommitGates gates,
       Consumer<ServedConnection> whenClosed) {
     this.channel = channel;
     this.remote = remote;
     this.context = context;
     this.inbox = inbox;
-    this.gate = gate;
+    this.gates = gates;
+    this.affinity = affinity;
+    this.gate = gates.of(affinity.loop());
     this.whenClosed = whenClosed;
     this.openedMillis = context.nanoClock().getAsLong() / NANOS_PER_MILLI;
-    this.wire = new Wire(channel, loop, remote, context, this);
+    this.wire = new Wire(channel, remote, context, this);
   }
 
   Wire wire() {
@@ -79,6 +87,16 @@ final class ServedConnection implements Wire.Owner {
     long bytes = repliedBytes;
     repliedBytes = 0;
     gate.handled(bytes);
+    if (remote.connectionClass() == ConnectionClass.DATA && affinity.isDueToMove()) {
+      affinity.move(wire::isIdle, this::moved);
+    }
+  }
+
+  private void moved() {
+    gate = gates.of(affinity.loop());
+    if (!channel.isOpen()) {
+      wire.channelClosed();
+    }
   }
 
   /** Refuses a command whose sender has timed out; see {@code PROTOCOL.md}. */
@@ -104,10 +122,15 @@ final class ServedConnection implements Wire.Owner {
     throw new IllegalStateException("a reply to a message that is no request: " + reply);
   }
 
-  /** The replies to one request. */
+  /**
+   * The replies to one request. They pass the gate of the loop that received it, even if the
+   * connection has moved since, because only that gate knows whether a commit has failed meanwhile.
+   */
   private final class Answer implements Inbox.ReplyTo {
     private final long id;
     private final OpenParts open;
+    private final EventLoop loop = affinity.loop();
+    private final CommitGate gate = ServedConnection.this.gate;
     private final long failedCommits = gate.failures();
 
     Answer(Request request) {
@@ -122,29 +145,35 @@ final class ServedConnection implements Wire.Owner {
       } else if (open.end(reply.parts()) == 0) {
         throw new IllegalStateException("request " + id + " is answered twice");
       }
-      if (channel.eventLoop().inEventLoop()) {
+      if (loop.inEventLoop()) {
         enterGate(reply);
-      } else {
-        runOnLoop(() -> enterGate(reply));
+        return;
+      }
+      try {
+        loop.execute(() -> enterGate(reply));
+      } catch (RejectedExecutionException e) {
+        LOG.debug("the event loops ended before a connection with {}", remote.address());
       }
     }
 
     private void enterGate(Reply reply) {
       if (gate.failures() == failedCommits) {
         Frame frame = MessageCodec.frame(reply);
-        repliedBytes += frame.tailBytes();
+        if (affinity.inEventLoop()) {
+          repliedBytes += frame.tailBytes();
+        }
         gate.enter(new GivenReply(frame));
       } else {
-        wire.closeNow();
+        runOnLoop(wire::closeNow);
       }
     }
   }
 
   private void runOnLoop(Runnable task) {
-    try {
-      channel.eventLoop().execute(task);
-    } catch (RejectedExecutionException e) {
-      LOG.debug("the event loops ended before a connection with {}", remote.address());
+    if (affinity.inEventLoop()) {
+      task.run();
+    } else {
+      affinity.execute(task);
     }
   }
 
@@ -165,12 +194,12 @@ final class ServedConnection implements Wire.Owner {
 
     @Override
     public void leave() {
-      sendNow(reply);
+      runOnLoop(() -> sendNow(reply));
     }
 
     @Override
     public void drop() {
-      wire.closeNow();
+      runOnLoop(wire::closeNow);
     }
   }
 
@@ -211,6 +240,6 @@ final class ServedConnection implements Wire.Owner {
 
   /** Sends what can be sent and closes. On any thread. */
   void end() {
-    runOnLoop(wire::closeWhenSent);
+    affinity.execute(wire::closeWhenSent);
   }
 }

@@ -9,7 +9,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.EventLoop;
 import io.netty.channel.SingleThreadEventLoop;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.codec.TooLongFrameException;
@@ -40,7 +39,6 @@ final class Wire extends ChannelInboundHandlerAdapter {
   }
 
   private final Channel channel;
-  private final SingleThreadEventLoop loop;
   private final RemoteNode remote;
   private final ConnectionTraffic traffic;
   private final Owner owner;
@@ -51,12 +49,8 @@ final class Wire extends ChannelInboundHandlerAdapter {
   private boolean closing;
   private boolean closed;
 
-  /**
-   * @param loop the channel's event loop, or the one to which it is about to move
-   */
-  Wire(Channel channel, EventLoop loop, RemoteNode remote, BusContext context, Owner owner) {
+  Wire(Channel channel, RemoteNode remote, BusContext context, Owner owner) {
     this.channel = channel;
-    this.loop = (SingleThreadEventLoop) loop;
     this.remote = remote;
     this.traffic = context.traffic(remote.connectionClass());
     this.owner = owner;
@@ -71,10 +65,19 @@ final class Wire extends ChannelInboundHandlerAdapter {
   void write(Frame frame) {
     writer.append(frame);
     traffic.sentMessages.increment();
+    flushAtEnd();
+  }
+
+  private void flushAtEnd() {
     if (!flushing) {
       flushing = true;
-      loop.executeAfterEventLoopIteration(this::flush);
+      ((SingleThreadEventLoop) channel.eventLoop()).executeAfterEventLoopIteration(this::flush);
     }
+  }
+
+  /** Whether the event loop has nothing left to send. */
+  boolean isIdle() {
+    return !flushing && !closing && writer.queuedBytes() == 0;
   }
 
   /** Sends now instead of at the end of this iteration, if many bytes wait. */
@@ -111,9 +114,8 @@ final class Wire extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-    if (channel.isWritable() && writer.queuedBytes() > 0 && !flushing) {
-      flushing = true;
-      loop.executeAfterEventLoopIteration(this::flush);
+    if (channel.isWritable() && writer.queuedBytes() > 0) {
+      flushAtEnd();
     }
   }
 
@@ -165,8 +167,15 @@ final class Wire extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
-    closed = true;
-    owner.closed(writer.release());
+    channelClosed();
+  }
+
+  /** Idempotent. */
+  void channelClosed() {
+    if (!closed) {
+      closed = true;
+      owner.closed(writer.release());
+    }
   }
 
   @Override

@@ -113,6 +113,7 @@ final class TestNode implements AutoCloseable, Inbox {
   final Queue<Received> received = new ConcurrentLinkedQueue<>();
   final Queue<NodeId> disconnected = new ConcurrentLinkedQueue<>();
   final Queue<Long> abandoned = new ConcurrentLinkedQueue<>();
+  final LoopBalancer balancer;
   final Queue<Long> unsent = new ConcurrentLinkedQueue<>();
 
   /** Handles requests; by default echoes the payload of a ForwardBatch. */
@@ -127,7 +128,8 @@ final class TestNode implements AutoCloseable, Inbox {
     IoHandlerFactory io = with.epoll ? CorrectedEpoll.newFactory() : NioIoHandler.newFactory();
     loops = new MultiThreadIoEventLoopGroup(2, io);
     gossip = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("gossip"), io);
-    listener = new BusListener(loops, gossip.next());
+    balancer = new LoopBalancer(loops);
+    listener = new BusListener(loops, gossip.next(), balancer);
     id = with.id;
     try {
       address = new NodeAddress("127.0.0.1", listener.bind("127.0.0.1", with.port).getPort());

@@ -128,6 +128,14 @@ public final class NetworkSettings {
                   + " at least 1 and at most 8.")
           .alias("event-loops");
 
+  public static final Setting<Integer> IO_THREADS_BUSY_PERCENT =
+      changeable(
+          "io-threads-busy-percent",
+          integer(0, 100),
+          60,
+          "CPU usage of one event loop at which connections are spread over all loops. Below it,"
+              + " they share as few loops as they need, which saves CPU time; 0 always uses all.");
+
   public static final Setting<Guard> ENABLE_DEBUG_COMMAND =
       fixed(
           "enable-debug-command",
@@ -220,6 +228,7 @@ public final class NetworkSettings {
           CLIENT_QUERY_BUFFER_LIMIT,
           CLIENT_OUTPUT_BUFFER_LIMIT,
           IO_THREADS,
+          IO_THREADS_BUSY_PERCENT,
           ENABLE_DEBUG_COMMAND,
           TRACKING_TABLE_MAX_KEYS,
           REPORTED_REDIS_VERSION,

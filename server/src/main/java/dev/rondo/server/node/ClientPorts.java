@@ -23,7 +23,6 @@ import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The ports and the Unix socket on which a node accepts clients. */
@@ -42,7 +41,7 @@ final class ClientPorts {
       Clients clients,
       Dispatcher dispatcher,
       ServerStatistics statistics,
-      LongSupplier forwardedCommands) {
+      OtherNodes others) {
     this.base = base;
     this.clients = clients;
     this.config = base.config();
@@ -52,7 +51,10 @@ final class ClientPorts {
     config.onChange(NetworkSettings.MAX_REQUEST_WAIT, maxWaitMillis::set);
     this.openRequests =
         new OpenRequests(
-            base.loops().forRequests(), System::nanoTime, maxWaitMillis::get, forwardedCommands);
+            base.loops().forRequests(),
+            System::nanoTime,
+            maxWaitMillis::get,
+            others::forwardedCommands);
     NetworkContext network =
         new NetworkContext(
             dispatcher,
@@ -68,6 +70,7 @@ final class ClientPorts {
             clients.waiting(),
             openRequests,
             new UnsentInvalidations(),
+            others.broadcast()::whenPublished,
             maxWaitMillis::get,
             () -> pipelineMode(config),
             limits.requestLimits(),

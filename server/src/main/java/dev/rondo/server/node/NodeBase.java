@@ -10,6 +10,7 @@ import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MemoryPlan;
 import dev.rondo.server.config.MonitoringSettings;
+import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.ProcessSettings;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.config.TlsSettings;
@@ -94,6 +95,7 @@ record NodeBase(
                     isCluster
                         ? TimeUnit.MICROSECONDS.toNanos(config.get(ClusterSettings.POLL_INTERVAL))
                         : 0,
+                () -> config.get(NetworkSettings.IO_THREADS_BUSY_PERCENT) / 100.0,
                 System::nanoTime),
             EventLoops::close),
         resources);

@@ -84,11 +84,7 @@ public final class RondoServer {
     clients.users().start(table, clients.sessions(), parts.others());
     ClientPorts ports =
         new ClientPorts(
-            parts.base(),
-            clients,
-            dispatcher,
-            parts.metrics().server(),
-            parts.others()::forwardedCommands);
+            parts.base(), clients, dispatcher, parts.metrics().server(), parts.others());
     parts.nodeMetadata().settings().start();
     base.data().retainFlushes(config); // loading a dump file begins with a flush
     address = ports.open();

@@ -30,6 +30,14 @@ public interface Broadcast {
   }
 
   /**
+   * As {@link #whenArrived}, but only for published messages, which need no question if none is in
+   * flight.
+   */
+  default void whenPublished(Runnable task) {
+    task.run();
+  }
+
+  /**
    * Counts subscribers on all other nodes.
    *
    * @param names the names to count; empty for all that have subscribers

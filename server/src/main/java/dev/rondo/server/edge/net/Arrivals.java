@@ -2,6 +2,7 @@ package dev.rondo.server.edge.net;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.Supplier;
 
 /**
  * When the undecoded bytes of a client have arrived, while {@link RequestWaits} are limited. Used
@@ -16,19 +17,21 @@ final class Arrivals {
 
   private record Piece(long end, long nanos) {}
 
-  private final RequestWaits waits;
+  /** Those of the connection's present event loop. */
+  private final Supplier<RequestWaits> waits;
+
   private final Deque<Piece> pieces = new ArrayDeque<>(0);
   private long receivedBytes;
   private long excusedNanos = UNKNOWN;
 
-  Arrivals(RequestWaits waits) {
+  Arrivals(Supplier<RequestWaits> waits) {
     this.waits = waits;
   }
 
   /** Bytes have arrived. */
   void add(int bytes) {
     receivedBytes += bytes;
-    if (waits.areLimited()) {
+    if (waits.get().areLimited()) {
       long nanos = arrivalNanos();
       if (pieces.size() == MAX_PIECES) {
         pieces.removeLast();
@@ -39,9 +42,9 @@ final class Arrivals {
 
   /** A socket may be read several times in one iteration, and later bytes have not waited. */
   private long arrivalNanos() {
-    long pollNanos = waits.arrivalNanos();
+    long pollNanos = waits.get().arrivalNanos();
     Piece last = pieces.peekLast();
-    return last != null && last.nanos() - pollNanos >= 0 ? waits.nowNanos() : pollNanos;
+    return last != null && last.nanos() - pollNanos >= 0 ? waits.get().nowNanos() : pollNanos;
   }
 
   /** When the last byte of the request that was just decoded has arrived. */
@@ -55,13 +58,13 @@ final class Arrivals {
   /** The requests have waited for a reason other than the load, and that time does not count. */
   void excuse() {
     if (!pieces.isEmpty()) {
-      excusedNanos = waits.nowNanos();
+      excusedNanos = waits.get().nowNanos();
     }
   }
 
   boolean isOverdue(long arrivalNanos) {
     return arrivalNanos != UNKNOWN
-        && waits.isOverdue(arrivalNanos)
-        && (excusedNanos == UNKNOWN || waits.isOverdue(excusedNanos));
+        && waits.get().isOverdue(arrivalNanos)
+        && (excusedNanos == UNKNOWN || waits.get().isOverdue(excusedNanos));
   }
 }

@@ -34,7 +34,7 @@ public final class ClusterBus implements AutoCloseable {
   public ClusterBus(
       EventLoops loops, List<BindAddress> hosts, int port, Identity self, Encryption encryption)
       throws BindException {
-    this.listener = new BusListener(loops.group(), loops.gossip());
+    this.listener = new BusListener(loops.group(), loops.gossip(), loops.balancer());
     try {
       var unused = BindAddress.bindAll(hosts, port, listener::bind);
     } catch (BindException e) {

@@ -1,5 +1,7 @@
 package dev.rondo.server.edge.net;
 
+import dev.rondo.cluster.netty.LoopAffinity;
+import dev.rondo.cluster.netty.LoopBalancer;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.session.ClientConnection;
@@ -9,12 +11,14 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.unix.UnixChannel;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,14 +29,16 @@ import org.slf4j.LoggerFactory;
  * <p>A connection that its client closes or resets outlives its channel: the received requests run,
  * and their replies are discarded.
  *
- * <p>Runs on the channel's event loop, except the methods of {@link ClientConnection}.
+ * <p>Runs on the channel's event loop, except the methods of {@link ClientConnection}. {@link
+ * ConnectionMover} may change that loop.
  */
 final class Connection extends ChannelInboundHandlerAdapter implements ClientConnection {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
   private final NetworkContext context;
   private final Channel channel;
-  private final int eventLoop;
+  private final LoopAffinity affinity;
+  private final Function<EventLoop, ClientLoop> loops;
   private final boolean isDirect;
 
   /** Each forwarded command carries it. */
@@ -42,16 +48,28 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
   private final FlowControl flow;
   private final ConnectionInput input;
   private final ConnectionOutput output;
+  private final ConnectionMover mover;
+
+  /** Changes when the connection moves. */
+  private volatile ClientLoop loop;
 
   /** Whether the node has given up this client, so that none of its requests starts any more. */
   private volatile boolean isDropped;
 
   private boolean isReleased;
 
-  Connection(NetworkContext context, Channel channel, ClientLoop loop, boolean isDirect) {
+  Connection(
+      NetworkContext context,
+      Channel channel,
+      LoopBalancer balancer,
+      Function<EventLoop, ClientLoop> loops,
+      boolean isDirect) {
     this.context = context;
     this.channel = channel;
-    this.eventLoop = loop.number();
+    this.affinity =
+        new LoopAffinity(channel, channel.eventLoop(), balancer, LoopBalancer.Kind.CLIENT);
+    this.loops = loops;
+    this.loop = loops.apply(channel.eventLoop());
     this.isDirect = isDirect;
     this.remoteAddress = Addresses.remote(channel);
     this.session = context.newSession(this);
@@ -60,8 +78,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
     ReplySender sender = new ReplySender(context, channel, session, this::socketIsFree);
     this.flow =
         new FlowControl(context, channel, session, received, replies, sender, this::resumeInput);
-    this.output = new ConnectionOutput(this, context, channel, loop.gate(), replies, sender, flow);
-    this.input = new ConnectionInput(this, context, channel, received, replies, flow, output, loop);
+    this.mover = new ConnectionMover(this, context, affinity, replies, sender);
+    this.output = new ConnectionOutput(this, context, channel, replies, sender, flow);
+    this.input = new ConnectionInput(this, context, channel, received, replies, flow, output);
   }
 
   Session session() {
@@ -70,6 +89,35 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
 
   ConnectionInput input() {
     return input;
+  }
+
+  ClientLoop loop() {
+    return loop;
+  }
+
+  ConnectionMover mover() {
+    return mover;
+  }
+
+  /** Whether the calling thread is the connection's event loop. */
+  boolean inEventLoop() {
+    return affinity.inEventLoop();
+  }
+
+  /** Whether the event loop has no work left for this connection, which may therefore move. */
+  boolean isSettled() {
+    return !session.closing() && input.isIdle() && output.isIdle();
+  }
+
+  /** A move has ended, possibly on the same event loop. */
+  void moved() {
+    loop = loops.apply(channel.eventLoop());
+    if (!channel.isOpen()) {
+      channelClosed();
+    }
+    if (isServed()) {
+      resumeInput();
+    }
   }
 
   /** Ends the connection for a graceful shutdown, after the replies to its running requests. */
@@ -84,7 +132,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
     ByteBuf bytes = (ByteBuf) message;
     int length = bytes.readableBytes();
     session.activity().countInput(length);
-    context.traffic().received(eventLoop, length);
+    context.traffic().received(loop.number(), length);
     output.writePushes(); // the client may have learned of their cause before it sent these bytes
     input.receive(bytes);
     output.handled(length);
@@ -112,6 +160,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
 
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
+    channelClosed();
+  }
+
+  private void channelClosed() {
     if (isDropped || !input.hasWork()) {
       release();
       return;
@@ -156,18 +208,22 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
     Throwable reason = cause instanceof DecoderException ? cause.getCause() : cause;
     if (reason instanceof IOException) {
       LOG.debug("connection to {} broke: {}", remoteAddress(), reason.getMessage());
-      ChannelFuture unused = channel.close();
+      closeChannel();
     } else {
       LOG.error("connection to {} failed", remoteAddress(), cause);
       closeNow();
     }
   }
 
+  private void closeChannel() {
+    ChannelFuture unused = channel.close();
+  }
+
   // The session's view.
 
   @Override
   public void execute(Runnable task) {
-    if (channel.eventLoop().inEventLoop()) {
+    if (inEventLoop()) {
       task.run();
     } else {
       executeLater(task);
@@ -176,7 +232,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
 
   @Override
   public void executeLater(Runnable task) {
-    channel.eventLoop().execute(() -> runOrClose(task));
+    affinity.execute(() -> runOrClose(task));
   }
 
   /** A task that fails may owe the client a reply, or have written half of one. */
@@ -235,7 +291,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
     isDropped = true;
     session.closing(true);
     if (channel.isActive()) {
-      ChannelFuture unused = channel.close();
+      execute(this::closeChannel);
     } else if (wasServed) {
       executeLater(this::release);
     }
@@ -268,7 +324,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
 
   @Override
   public int eventLoop() {
-    return eventLoop;
+    return loop.number();
   }
 
   @Override

@@ -42,9 +42,6 @@ final class ConnectionInput implements RequestSink {
   private final ReplyQueue replies;
   private final FlowControl flow;
   private final ConnectionOutput output;
-  private final Lookahead lookahead;
-  private final Coalescing coalescing;
-  private final RequestWaits waits;
   private final Arrivals arrivals;
   private final RequestDecoder decoder;
   private final PipelineOrder order;
@@ -79,12 +76,8 @@ final class ConnectionInput implements RequestSink {
       ReceivedBytes received,
       ReplyQueue replies,
       FlowControl flow,
-      ConnectionOutput output,
-      ClientLoop loop) {
-    this.lookahead = loop.lookahead();
-    this.coalescing = loop.coalescing();
-    this.waits = loop.waits();
-    this.arrivals = new Arrivals(waits);
+      ConnectionOutput output) {
+    this.arrivals = new Arrivals(() -> connection.loop().waits());
     this.connection = connection;
     this.context = context;
     this.channel = channel;
@@ -105,7 +98,7 @@ final class ConnectionInput implements RequestSink {
     arrivals.add(bytes.readableBytes());
     if (session.closing()) {
       bytes.release();
-    } else if (decoding || stopped || !flow.mayRunMore()) {
+    } else if (decoding || stopped || !mayDecode()) {
       stopped = true;
       session.activity().active(context.clock().millis());
       received.addLater(bytes);
@@ -154,7 +147,7 @@ final class ConnectionInput implements RequestSink {
   void readOn() {
     if (!ended) {
       waitsForClient = stopped && flow.waitsForClient();
-      flow.readOn(stopped, waits.areLimited());
+      flow.readOn(stopped, connection.loop().waits().areLimited());
     }
   }
 
@@ -167,6 +160,7 @@ final class ConnectionInput implements RequestSink {
     Command command = context.dispatcher().table().command(arguments);
     decoded.add(new PendingReply(command, arrivals.ofRequest(received.readableBytes())));
     Key key = mayBeDeferred(command) ? command.firstKey(session.database()) : null;
+    Lookahead lookahead = connection.loop().lookahead();
     if (key == null || !lookahead.add(this, key, command)) {
       lookahead.run();
       startDecoded();
@@ -256,7 +250,7 @@ final class ConnectionInput implements RequestSink {
       return;
     }
     Command next = nextCommand();
-    if (flow.mayRunMore() && (next == null || mayStart(next))) {
+    if (mayDecode() && (next == null || mayStart(next))) {
       decode();
     } else {
       stopped = true;
@@ -264,10 +258,14 @@ final class ConnectionInput implements RequestSink {
     }
   }
 
+  private boolean mayDecode() {
+    return flow.mayRunMore() && !connection.mover().holdsRequests();
+  }
+
   /** Whether a request may run although earlier ones of this client may still be open. */
   private boolean mayStart(Command command) {
     return !heldBack
-        && flow.mayRunMore()
+        && mayDecode()
         && (replies.pending() == 0
             || (flow.mayOverlap(command.spec()) && order.mayOverlap(command)));
   }
@@ -288,7 +286,8 @@ final class ConnectionInput implements RequestSink {
       holdBack();
       return;
     }
-    coalescing.count();
+    connection.loop().coalescing().count();
+    connection.mover().started(command.spec());
     if (!reply.delivered) {
       reserve(reply, command);
       session.stopwatch().series(true); // this command has left no end
@@ -405,7 +404,7 @@ final class ConnectionInput implements RequestSink {
 
     @Override
     public void deliver(Reply reply) {
-      if (!channel.eventLoop().inEventLoop()) {
+      if (!connection.inEventLoop()) {
         connection.executeLater(() -> deliver(reply));
         return;
       }
@@ -427,7 +426,7 @@ final class ConnectionInput implements RequestSink {
 
     @Override
     public boolean writesAtOnce() {
-      return channel.eventLoop().inEventLoop();
+      return connection.inEventLoop();
     }
 
     @Override

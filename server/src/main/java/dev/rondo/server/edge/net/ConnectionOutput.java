@@ -50,7 +50,6 @@ final class ConnectionOutput {
   private final NetworkContext context;
   private final Channel channel;
   private final Session session;
-  private final CommitGate gate;
   private final ReplyQueue replies;
   private final ReplySender sender;
   private final FlowControl flow;
@@ -95,7 +94,6 @@ final class ConnectionOutput {
       Connection connection,
       NetworkContext context,
       Channel channel,
-      CommitGate gate,
       ReplyQueue replies,
       ReplySender sender,
       FlowControl flow) {
@@ -103,17 +101,25 @@ final class ConnectionOutput {
     this.context = context;
     this.channel = channel;
     this.session = connection.session();
-    this.gate = gate;
     this.replies = replies;
     this.sender = sender;
     this.flow = flow;
+  }
+
+  private CommitGate gate() {
+    return connection.loop().gate();
+  }
+
+  /** Whether no reply is on its way, and no timer runs. */
+  boolean isIdle() {
+    return !atGate && sender.isEmpty() && gatheringEnd == null && softLimitEnd == null;
   }
 
   /** Sends the replies written so far when their changes are committed. */
   void enterGate() {
     if (!atGate) {
       atGate = true;
-      gate.enter(answers);
+      gate().enter(answers);
     }
   }
 
@@ -127,12 +133,12 @@ final class ConnectionOutput {
 
   /** So many bytes were read from the socket; they count with the replies that wait. */
   void handled(long requestBytes) {
-    gate.handled(requestBytes + replies.readableBytes());
+    gate().handled(requestBytes + replies.readableBytes());
   }
 
   /** See {@link CommitGate#failures}. */
   long failedCommits() {
-    return gate.failures();
+    return gate().failures();
   }
 
   /** The replies written since the last flush, while they wait for the commit gate. */
@@ -266,6 +272,7 @@ final class ConnectionOutput {
   private void flush() {
     sender.flush();
     flow.account();
+    connection.mover().repliesSent();
     if (sender.bytesInChannel() > 0) {
       flow.repliesWait();
     }

@@ -2,6 +2,7 @@ package dev.rondo.server.edge.net;
 
 import dev.rondo.cluster.netty.CommitGates;
 import dev.rondo.cluster.netty.CorrectedEpoll;
+import dev.rondo.cluster.netty.LoopBalancer;
 import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.storage.store.Store;
 import io.netty.channel.EventLoop;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -34,6 +36,7 @@ public final class EventLoops implements AutoCloseable {
   private final EventLoopGroup group;
   private final EventLoopGroup gossip;
   private final CommitGates gates;
+  private final LoopBalancer balancer;
   private final Map<Executor, Coalescing> coalescings = new HashMap<>();
 
   /**
@@ -41,9 +44,14 @@ public final class EventLoops implements AutoCloseable {
    *     more for gossip, which must not wait for them
    * @param store is committed at the end of their iterations
    * @param pollIntervalNanos of a busy loop, see {@link Coalescing}; 0 for none
+   * @param busyLoad the share of a CPU from which a loop is busy, see {@link LoopBalancer}
    */
   public EventLoops(
-      int count, Store store, LongSupplier pollIntervalNanos, LongSupplier nanoClock) {
+      int count,
+      Store store,
+      LongSupplier pollIntervalNanos,
+      DoubleSupplier busyLoad,
+      LongSupplier nanoClock) {
     IoHandlerFactory io =
         Epoll.isAvailable() ? CorrectedEpoll.newFactory() : NioIoHandler.newFactory();
     IoHandlerFactory coalesced =
@@ -58,6 +66,25 @@ public final class EventLoops implements AutoCloseable {
     this.gossip =
         new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory(EventLoopNames.FOR_GOSSIP), io);
     this.gates = new CommitGates(group, gossip.next(), store::commit);
+    this.balancer = new LoopBalancer(group);
+    if (count > 1) {
+      LoopLoads loads = new LoopLoads(group, nanoClock);
+      var unused =
+          gossip.scheduleWithFixedDelay(
+              () -> balancer.sample(loads.sinceLastCall(), busyLoad.getAsDouble()),
+              LoopBalancer.SAMPLE_MILLIS,
+              LoopBalancer.SAMPLE_MILLIS,
+              TimeUnit.MILLISECONDS);
+    }
+  }
+
+  LoopBalancer balancer() {
+    return balancer;
+  }
+
+  /** How many event loops serve the active connections. */
+  public int inUse() {
+    return balancer.inUse();
   }
 
   EventLoopGroup group() {

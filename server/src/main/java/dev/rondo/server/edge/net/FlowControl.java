@@ -196,10 +196,7 @@ final class FlowControl {
     } else if (!watchesStream) {
       watchesStream = true;
       long taken = takenBytes();
-      var unused =
-          channel
-              .eventLoop()
-              .schedule(() -> checkStream(taken), MAX_STREAM_PAUSE_SECONDS, TimeUnit.SECONDS);
+      schedule(() -> checkStream(taken), TimeUnit.SECONDS.toMillis(MAX_STREAM_PAUSE_SECONDS));
     }
   }
 
@@ -218,10 +215,15 @@ final class FlowControl {
   private void scheduleCheck() {
     isCheckScheduled = true;
     long taken = takenBytes();
+    schedule(() -> checkProgress(taken), CHECK_MILLIS);
+  }
+
+  /** The connection may have moved to another event loop when the time is over. */
+  private void schedule(Runnable check, long millis) {
     var unused =
         channel
             .eventLoop()
-            .schedule(() -> checkProgress(taken), CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            .schedule(() -> session.connection().execute(check), millis, TimeUnit.MILLISECONDS);
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.rondo.server.edge.net;
 
 import dev.rondo.cluster.netty.CommitGate;
 import dev.rondo.cluster.netty.KeepAlive;
+import dev.rondo.cluster.netty.LoopBalancer;
 import dev.rondo.server.edge.tls.Tls;
 import dev.rondo.server.session.Session;
 import io.netty.buffer.Unpooled;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -55,6 +57,7 @@ public final class Listener implements AutoCloseable {
   private final BooleanSupplier isProtected;
   private final IntSupplier keepAliveSeconds;
   private final ServerSockets sockets;
+  private final LoopBalancer balancer;
   private final Map<EventLoop, ClientLoop> loops = new HashMap<>();
   private final Map<Channel, Connection> connections = new ConcurrentHashMap<>();
   private volatile boolean isFinishing;
@@ -75,6 +78,7 @@ public final class Listener implements AutoCloseable {
     this.maxClients = maxClients;
     this.isProtected = isProtected;
     this.keepAliveSeconds = keepAliveSeconds;
+    this.balancer = eventLoops.balancer();
     this.sockets = new ServerSockets(eventLoops.group());
     eventLoops
         .group()
@@ -145,13 +149,9 @@ public final class Listener implements AutoCloseable {
   }
 
   private void serve(Channel channel, CompletableFuture<String> certifiedName, boolean isDirect) {
-    ClientLoop loop = loops.get(channel.eventLoop());
-    if (loop == null) {
-      throw new IllegalStateException("a channel on a foreign event loop");
-    }
     KeepAlive.configure(channel, keepAliveSeconds.getAsInt());
     context.traffic().connected();
-    Connection connection = new Connection(context, channel, loop, isDirect);
+    Connection connection = new Connection(context, channel, balancer, this::clientLoop, isDirect);
     var unused =
         certifiedName.thenAccept(
             name -> connection.runOrClose(() -> context.certified(connection.session(), name)));
@@ -161,6 +161,10 @@ public final class Listener implements AutoCloseable {
     if (isFinishing) { // accepted before the stop began, but too late to be seen by it
       connection.closeNow();
     }
+  }
+
+  private ClientLoop clientLoop(EventLoop loop) {
+    return Objects.requireNonNull(loops.get(loop), "a channel on a foreign event loop");
   }
 
   private void reject(Channel channel, @Nullable Tls tls, String error) {

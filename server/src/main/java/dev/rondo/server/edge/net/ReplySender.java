@@ -120,9 +120,9 @@ final class ReplySender {
         .addListener(
             // not at once: the channel still counts what it is about to forget
             sent ->
-                channel
-                    .eventLoop()
-                    .execute(
+                session
+                    .connection()
+                    .executeLater(
                         () -> {
                           awaitsSocket = false;
                           whenSocketIsFree.run();

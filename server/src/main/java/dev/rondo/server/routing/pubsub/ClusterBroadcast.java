@@ -13,6 +13,7 @@ import dev.rondo.storage.Completion;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Sends published messages to the other live nodes that may have a subscriber, each once, and asks
@@ -23,6 +24,7 @@ final class ClusterBroadcast implements Broadcast {
   private final Peers peers;
   private final HeldFilters held;
   private final GrantedFilters granted;
+  private final AtomicInteger inFlight = new AtomicInteger();
 
   ClusterBroadcast(Peers peers, HeldFilters held, GrantedFilters granted) {
     this.peers = peers;
@@ -37,7 +39,11 @@ final class ClusterBroadcast implements Broadcast {
             .filter(node -> held.forMessageTo(node).passes(channel))
             .toList();
     if (!nodes.isEmpty()) {
-      peers.tell(nodes, new ForwardRequest.Publish(kind, channel, message), missed -> {});
+      inFlight.incrementAndGet();
+      peers.tell(
+          nodes,
+          new ForwardRequest.Publish(kind, channel, message),
+          missed -> inFlight.decrementAndGet());
     }
   }
 
@@ -50,6 +56,15 @@ final class ClusterBroadcast implements Broadcast {
   @Override
   public void whenArrived(Runnable task) {
     peers.tell(peers.state().liveOthers(), new ForwardRequest.Time(), missed -> task.run());
+  }
+
+  @Override
+  public void whenPublished(Runnable task) {
+    if (inFlight.get() == 0) {
+      task.run();
+    } else {
+      whenArrived(task);
+    }
   }
 
   @Override

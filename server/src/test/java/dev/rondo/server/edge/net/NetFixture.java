@@ -6,6 +6,7 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.keyspace.Consistency;
 import dev.rondo.cluster.keyspace.Keyspace;
 import dev.rondo.cluster.netty.CommitGate;
+import dev.rondo.cluster.netty.LoopBalancer;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.resp.RequestLimits;
@@ -178,6 +179,7 @@ final class NetFixture implements AutoCloseable {
             waitingMemory,
             openRequests,
             new UnsentInvalidations(),
+            Runnable::run,
             () -> maxWaitMillis,
             () -> pipelineOverlap ? PipelineOrder.Mode.CONNECTION : PipelineOrder.Mode.STRICT,
             () -> RequestLimits.DEFAULT,
@@ -269,18 +271,17 @@ final class NetFixture implements AutoCloseable {
     Client(EmbeddedChannel channel) {
       this.channel = channel;
       Lookahead lookahead = new Lookahead(context.dispatcher().keyspace(), channel.eventLoop());
+      ClientLoop shared =
+          new ClientLoop(
+              0,
+              lookahead,
+              gate,
+              new Coalescing(() -> 0, 0),
+              new RequestWaits(
+                  () -> maxWaitMillis, () -> nowMillis * 1_000_000, channel.eventLoop()));
       this.connection =
           new Connection(
-              context,
-              channel,
-              new ClientLoop(
-                  0,
-                  lookahead,
-                  gate,
-                  new Coalescing(() -> 0, 0),
-                  new RequestWaits(
-                      () -> maxWaitMillis, () -> nowMillis * 1_000_000, channel.eventLoop())),
-              false);
+              context, channel, new LoopBalancer(channel.eventLoop()), any -> shared, false);
       channel.pipeline().addLast(connection);
       channels.add(channel);
     }
