@@ -12,6 +12,11 @@ public interface Completion<T extends @Nullable Object> {
   /** The operation succeeded. */
   void success(T value);
 
+  /** As {@link #success}, for a reply that shows no uncommitted change and so needs no commit. */
+  default void successWithoutCommit(T value) {
+    success(value);
+  }
+
   /**
    * The operation failed. The cause is one of the project's exception types, or a programming
    * error.

@@ -14,7 +14,6 @@ import dev.rondo.storage.store.Store;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 /** Runs the commands that other nodes forward to this one, and replies. Thread-safe. */
 public final class ForwardReceiver {
@@ -92,7 +91,7 @@ public final class ForwardReceiver {
   }
 
   /** Turns the end of a command into its reply. */
-  private record Answer(long id, Consumer<ForwardReply> replies, Timers timers, long endMillis)
+  private record Answer(long id, ReplyBatches replies, Timers timers, long endMillis)
       implements Completion<byte[]> {
     @Override
     public boolean isAbandoned() {
@@ -101,12 +100,17 @@ public final class ForwardReceiver {
 
     @Override
     public void success(byte[] reply) {
-      replies.accept(new ForwardReply(id, Status.OK, reply));
+      replies.add(new ForwardReply(id, Status.OK, reply), true);
+    }
+
+    @Override
+    public void successWithoutCommit(byte[] reply) {
+      replies.add(new ForwardReply(id, Status.OK, reply), false);
     }
 
     @Override
     public void failure(Throwable cause) {
-      replies.accept(Refusals.encode(id, cause));
+      replies.add(Refusals.encode(id, cause), true);
     }
   }
 }

@@ -8,12 +8,13 @@ import dev.rondo.cluster.transport.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the replies to the commands of a {@link ForwardMessages.ForwardBatch}. Those of one
  * iteration of an event loop leave together, so a slow command delays no other. Thread-safe.
  */
-final class ReplyBatches implements Consumer<ForwardReply> {
+final class ReplyBatches {
   /** A frame that the other node gets in two pieces is copied once more. */
   private static final int MAX_BYTES = 16 << 10;
 
@@ -26,6 +27,9 @@ final class ReplyBatches implements Consumer<ForwardReply> {
 
   @GuardedBy("this")
   private long bytes;
+
+  @GuardedBy("this")
+  private boolean readyNeedCommit;
 
   @GuardedBy("this")
   private int unanswered;
@@ -44,14 +48,17 @@ final class ReplyBatches implements Consumer<ForwardReply> {
     this.out = out;
   }
 
-  @Override
-  public void accept(ForwardReply reply) {
-    List<ForwardReply> full;
+  /**
+   * @param needsCommit see {@link Message.Reply#needsCommit}
+   */
+  void add(ForwardReply reply, boolean needsCommit) {
+    Message.Reply full;
     boolean isLast;
     boolean isFirst;
     synchronized (this) {
-      full = bytes + reply.reply().length > MAX_BYTES ? take() : List.of();
+      full = bytes + reply.reply().length > MAX_BYTES ? take() : null;
       ready.add(reply);
+      readyNeedCommit |= needsCommit;
       bytes += reply.reply().length;
       isLast = --unanswered == 0;
       isFirst = !isScheduled;
@@ -71,7 +78,7 @@ final class ReplyBatches implements Consumer<ForwardReply> {
 
   /** Sends the replies that are ready. */
   void send() {
-    List<ForwardReply> replies;
+    Message.Reply replies;
     synchronized (this) {
       isScheduled = false;
       replies = take();
@@ -80,16 +87,20 @@ final class ReplyBatches implements Consumer<ForwardReply> {
   }
 
   @GuardedBy("this")
-  private List<ForwardReply> take() {
-    List<ForwardReply> taken = ready;
+  private Message.@Nullable Reply take() {
+    if (ready.isEmpty()) {
+      return null;
+    }
+    Message.Reply taken = new ForwardMessages.ForwardBatchReply(id, ready, readyNeedCommit);
+    readyNeedCommit = false;
     ready = new ArrayList<>(0);
     bytes = 0;
     return taken;
   }
 
-  private void send(List<ForwardReply> replies) {
-    if (!replies.isEmpty()) {
-      out.accept(new ForwardMessages.ForwardBatchReply(id, replies));
+  private void send(Message.@Nullable Reply replies) {
+    if (replies != null) {
+      out.accept(replies);
     }
   }
 }

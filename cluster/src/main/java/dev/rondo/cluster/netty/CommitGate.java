@@ -1,5 +1,6 @@
 package dev.rondo.cluster.netty;
 
+import dev.rondo.cluster.Lists;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.store.Store;
 import java.util.ArrayDeque;
@@ -18,7 +19,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>At the end of an iteration with replies it commits once for all of them. If the commit is done
  * at once, the replies are sent immediately. Otherwise they wait here, in order, while the event
- * loop continues. If a commit fails, none of its replies is sent.
+ * loop continues. If a commit fails, none of its replies is sent. Senders that need no commit pass
+ * without waiting, and cause none.
  *
  * <p>After 128 KB of requests and replies it commits early, while the bytes are in the CPU's cache.
  * That costs more system calls, so the limit counts bytes and not requests.
@@ -30,6 +32,11 @@ public final class CommitGate implements Runnable {
   public interface Sender {
     /** The commit begins. */
     default void seal() {}
+
+    /** Whether it must wait for the commit, or behind its own replies that wait. */
+    default boolean needsCommit() {
+      return true;
+    }
 
     /** Sends the replies now. */
     void leave();
@@ -114,6 +121,10 @@ public final class CommitGate implements Runnable {
     while (!entered.isEmpty()) {
       leaving.addAll(sealEntered()); // a reply that enters meanwhile depends on this commit, too
     }
+    if (!Lists.any(leaving, Sender::needsCommit)) {
+      forEach(leaving, Sender::leave);
+      return;
+    }
     Group group = new Group();
     Store.Commit commit;
     try {
@@ -126,13 +137,19 @@ public final class CommitGate implements Runnable {
       forEach(leaving, Sender::leave);
       return;
     }
+    List<Sender> passing = new ArrayList<>();
     for (Sender sender : leaving) {
-      group.answers.add(sender.hold());
+      if (sender.needsCommit()) {
+        group.answers.add(sender.hold());
+      } else {
+        passing.add(sender);
+      }
     }
     waiting.add(group);
     if (commit == Store.Commit.DONE) {
       decide(group, group.failure);
     }
+    forEach(passing, Sender::leave);
   }
 
   private List<Sender> sealEntered() {

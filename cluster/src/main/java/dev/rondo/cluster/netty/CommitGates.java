@@ -97,6 +97,11 @@ public final class CommitGates implements Iterations {
     }
 
     @Override
+    public boolean needsCommit() {
+      return departure.needsCommit();
+    }
+
+    @Override
     public CommitGate.Held hold() {
       return this;
     }

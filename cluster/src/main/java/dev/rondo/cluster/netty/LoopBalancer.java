@@ -56,7 +56,7 @@ public final class LoopBalancer {
   }
 
   /** How many event loops serve the active connections. */
-  public int inUse() {
+  int inUse() {
     return inUse;
   }
 

@@ -162,7 +162,7 @@ final class ServedConnection implements Wire.Owner {
         if (affinity.inEventLoop()) {
           repliedBytes += frame.tailBytes();
         }
-        gate.enter(new GivenReply(frame));
+        gate.enter(new GivenReply(frame, reply.needsCommit()));
       } else {
         runOnLoop(wire::closeNow);
       }
@@ -182,9 +182,17 @@ final class ServedConnection implements Wire.Owner {
   /** A reply that is sent when its changes are committed. */
   private final class GivenReply implements CommitGate.Sender, CommitGate.Held {
     private final Frame reply;
+    private final boolean needsCommit;
 
-    GivenReply(Frame reply) {
+    GivenReply(Frame reply, boolean needsCommit) {
       this.reply = reply;
+      this.needsCommit = needsCommit;
+    }
+
+    /** Replies name their requests, so one may overtake another. */
+    @Override
+    public boolean needsCommit() {
+      return needsCommit;
     }
 
     @Override

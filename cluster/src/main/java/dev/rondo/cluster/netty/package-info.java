@@ -12,7 +12,8 @@
  * <p><b>Receiving:</b> {@link dev.rondo.cluster.netty.BusListener} accepts connections. A {@code
  * ServedConnection} passes requests to the {@link dev.rondo.cluster.transport.Inbox}. Its replies
  * pass the {@code CommitGate} of the event loop, which commits once in an iteration before it sends
- * them.
+ * them. {@link dev.rondo.cluster.netty.LoopAffinity} moves it, and the server's clients, to the
+ * loops that {@link dev.rondo.cluster.netty.LoopBalancer} keeps in use.
  *
  * <p>Both kinds of connections begin with a {@code Handshake}, which {@code HandshakeHandler} runs,
  * and then become a {@code Wire}. It reads frames with a {@code FrameReader}, writes them with a

@@ -59,7 +59,8 @@ public interface ForwardMessages {
    *
    * @param replies the id of each is the index of its command
    */
-  record ForwardBatchReply(long id, List<ForwardReply> replies) implements Reply {
+  record ForwardBatchReply(long id, List<ForwardReply> replies, boolean needsCommit)
+      implements Reply {
     static final Kind<ForwardBatchReply, MessageReader> KIND =
         new Kind<>(
             19,
@@ -68,6 +69,10 @@ public interface ForwardMessages {
                 new ForwardBatchReply(
                     in.varint(),
                     in.list(() -> new ForwardReply(in.integer(), in.status(), in.part()))));
+
+    public ForwardBatchReply(long id, List<ForwardReply> replies) {
+      this(id, replies, true);
+    }
 
     private void write(FieldWriter out) {
       List<byte[]> tail = new ArrayList<>(replies.size());

@@ -16,6 +16,11 @@ public interface Iterations {
     /** The commit begins, and does not include later changes. */
     default void seal() {}
 
+    /** Whether it depends on the changes; if not, it may leave before they are committed. */
+    default boolean needsCommit() {
+      return true;
+    }
+
     /** The changes are committed. */
     void leave();
 
@@ -45,6 +50,11 @@ public interface Iterations {
           @Override
           public void seal() {
             task.run();
+          }
+
+          @Override
+          public boolean needsCommit() {
+            return false;
           }
 
           @Override

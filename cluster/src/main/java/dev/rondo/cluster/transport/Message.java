@@ -96,6 +96,11 @@ public sealed interface Message
           RegionMessages.Progress,
           RegionMessages.Report,
           RegionMessages.ComparedSlots {
+    /** Whether it may show an uncommitted change of the replying node. Is not transmitted. */
+    default boolean needsCommit() {
+      return true;
+    }
+
     /** The {@link #parts} of a reply that ends its request. */
     int ALL_PARTS = Integer.MAX_VALUE;
 

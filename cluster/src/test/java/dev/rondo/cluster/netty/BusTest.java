@@ -8,6 +8,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.netty.TestNode.Received;
 import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.cluster.transport.ForwardMessages.ForwardBatch;
+import dev.rondo.cluster.transport.ForwardMessages.ForwardBatchReply;
 import dev.rondo.cluster.transport.ForwardMessages.ForwardReply;
 import dev.rondo.cluster.transport.Message.Gossip;
 import dev.rondo.cluster.transport.Message.Status;
@@ -15,6 +16,7 @@ import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.cluster.transport.WriteMessages.HintsDelivered;
 import dev.rondo.storage.Effort;
 import dev.rondo.storage.Patience;
+import dev.rondo.storage.store.Store;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
@@ -22,14 +24,20 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Buses that treat each other well, over real sockets. Their clocks stand still: otherwise a slow
@@ -118,6 +126,64 @@ final class BusTest {
         .usingRecursiveComparison()
         .isEqualTo(new ForwardReply(7, Status.OK, command));
     assertThat(one.context.refusals().last(two.address)).isNull();
+  }
+
+  @Test
+  void replyThatNeedsNoCommitPassesAPendingOne() {
+    TestNode one = start(node(1));
+    TestNode two = start(node(2).committer(listener -> Store.Commit.PENDING));
+    two.handler =
+        (self, from, message, replyTo) -> {
+          long id = ((ForwardBatch) message).id();
+          replyTo.send(
+              new ForwardBatchReply(id, List.of(new ForwardReply(0, Status.OK, NOTHING)), id == 1));
+        };
+
+    one.transport.send(two.address, ConnectionClass.DATA, forward(1, NOTHING));
+    one.transport.send(two.address, ConnectionClass.DATA, forward(2, NOTHING));
+
+    await().until(() -> !one.received.isEmpty());
+    assertThat(one.received)
+        .extracting(received -> ((ForwardBatchReply) received.message()).id())
+        .containsExactly(2L);
+  }
+
+  @ParameterizedTest(name = "NIO: {0}")
+  @ValueSource(booleans = {false, true})
+  void servedConnectionMovesWithoutLosingOrReorderingMessages(boolean isNio) {
+    TestNode one = start(node(1));
+    TestNode two = start(isNio ? node(2).nio() : node(2));
+    List<Long> arrived = new CopyOnWriteArrayList<>();
+    AtomicInteger moves = new AtomicInteger();
+    AtomicReference<Thread> serving = new AtomicReference<>();
+    two.handler =
+        (self, from, message, replyTo) -> {
+          long id = ((ForwardBatch) message).id();
+          arrived.add(id);
+          if (!Thread.currentThread().equals(serving.getAndSet(Thread.currentThread()))) {
+            moves.incrementAndGet();
+          }
+          // some replies are given on another thread, during or after a move
+          Executor replying = id % 3 == 0 ? two.gossip : Runnable::run;
+          replying.execute(() -> replyTo.send(new ForwardReply(id, Status.OK, new byte[4096])));
+        };
+
+    int sent = 0;
+    for (int round = 0; moves.get() < 20; round++) {
+      for (int i = 0; i < LoopBalancer.CALM_SAMPLES; i++) {
+        two.balancer.sample(new double[2], round % 2);
+      }
+      int answered = sent - 25;
+      for (int i = 0; i < 50; i++) {
+        one.transport.send(two.address, ConnectionClass.DATA, forward(++sent, NOTHING));
+      }
+      await().until(() -> one.received.size() > answered);
+    }
+
+    int all = sent;
+    await().until(() -> one.received.size() == all);
+    assertThat(arrived).hasSize(all).isSorted();
+    assertThat(one.disconnected).isEmpty();
   }
 
   @Test

@@ -45,6 +45,11 @@ final class CommitGatesTest {
     public void seal() {}
 
     @Override
+    public boolean needsCommit() {
+      return true;
+    }
+
+    @Override
     public CommitGate.Held hold() {
       return this;
     }

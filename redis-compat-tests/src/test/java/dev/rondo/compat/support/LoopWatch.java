@@ -60,8 +60,9 @@ public final class LoopWatch implements AutoCloseable {
         + port;
   }
 
-  /** Begins to watch a node that has started. */
-  public LoopWatch(int port) throws IOException, IllegalConnectorArgumentsException {
+  /** Attaches to a node that was started with {@link #jvmOption}. */
+  public static VirtualMachine attach(int port)
+      throws IOException, IllegalConnectorArgumentsException {
     AttachingConnector connector =
         Bootstrap.virtualMachineManager().attachingConnectors().stream()
             .filter(each -> each.transport().name().equals("dt_socket"))
@@ -70,7 +71,12 @@ public final class LoopWatch implements AutoCloseable {
     Map<String, Connector.Argument> arguments = connector.defaultArguments();
     Objects.requireNonNull(arguments.get("hostname")).setValue("127.0.0.1");
     Objects.requireNonNull(arguments.get("port")).setValue("" + port);
-    node = connector.attach(arguments);
+    return connector.attach(arguments);
+  }
+
+  /** Begins to watch a node that has started. */
+  public LoopWatch(int port) throws IOException, IllegalConnectorArgumentsException {
+    node = attach(port);
     calls = CompletableFuture.supplyAsync(this::collect, task -> new Thread(task).start());
     List<ThreadReference> loops =
         node.allThreads().stream()

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.ExtensionContext.StoreScope;
 import org.junit.jupiter.api.extension.TestWatcher;
 
 /**
- * Three nodes with the default settings, for tests that kill and pause nodes but leave the ring as
+ * Three nodes with four event loops each, for tests that kill and pause nodes but leave the ring as
  * it is. One test after another uses them.
  */
 public final class ReusedCluster implements BeforeAllCallback, TestWatcher {
@@ -27,7 +27,7 @@ public final class ReusedCluster implements BeforeAllCallback, TestWatcher {
       stop();
     }
     if (cluster == null) {
-      cluster = RondoCluster.start(3);
+      cluster = RondoCluster.start(3, "--io-threads", System.getProperty("rondo.loops", "4"));
     } else {
       reset(cluster);
     }

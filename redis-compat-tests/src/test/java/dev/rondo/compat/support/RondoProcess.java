@@ -357,6 +357,9 @@ public final class RondoProcess extends ServerProcess {
         .noneMatch(option -> option.equals("--config") || option.endsWith(".conf"))) {
       // races between loops show on two cores, too
       line.addAll(List.of("--io-threads", Objects.requireNonNullElse(LOOPS, 2).toString()));
+      if (lib.equals(libDirectory())) {
+        line.addAll(List.of("--io-threads-busy-percent", "0")); // however light the load is
+      }
       if (!Effort.IS_FULL) {
         line.addAll(List.of("--min-free-disk", "4mb")); // so it writes a smaller reserve
       }

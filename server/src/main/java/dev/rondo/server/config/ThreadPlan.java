@@ -1,9 +1,14 @@
 package dev.rondo.server.config;
 
+import java.util.OptionalInt;
+
 /** How many threads a node has for clients and for the disk. */
 public final class ThreadPlan {
-  /** The most event loops that a node has by default, and that tests have run. */
+  /** The most event loops that a node has by default. */
   public static final int MAX_LOOPS = 8;
+
+  /** The most event loops that tests have run. */
+  private static final int MAX_ADVISED_LOOPS = 16;
 
   /** A read thread mostly waits: with 1 ms for each read, it serves under 1,000 per second. */
   private static final int READ_THREADS_PER_LOOP = 4;
@@ -17,6 +22,16 @@ public final class ThreadPlan {
   public static int eventLoops(Config config, int cpus) {
     int configured = config.get(NetworkSettings.IO_THREADS);
     return configured > 0 ? configured : Math.max(1, Math.min(MAX_LOOPS, cpus - 1));
+  }
+
+  /**
+   * The {@code io-threads} for a node whose CPUs the default leaves unused; empty for a smaller
+   * node.
+   */
+  public static OptionalInt advisedLoops(int cpus) {
+    int usable =
+        Math.min(MAX_ADVISED_LOOPS, cpus - 2); // one each for the store and for garbage collection
+    return usable > MAX_LOOPS ? OptionalInt.of(usable) : OptionalInt.empty();
   }
 
   /** They follow the loops, because reads from the page cache compete with these for the CPU. */

@@ -58,6 +58,7 @@ final class ClientPorts {
     NetworkContext network =
         new NetworkContext(
             dispatcher,
+            base.store(),
             clients.sessions(),
             clients.monitors(),
             clients.subscriptions(),

@@ -62,7 +62,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the commands that other nodes forward to this one, and passes other requests to the features
- * that registered them. Thread-safe. The transport commits before it sends the reply.
+ * that registered them. Thread-safe. The transport commits before it sends a reply that needs it.
  *
  * <p>Neither dispatcher has a routing: a request for another coordinator fails, and names that
  * node. Only commands that a router would forward are accepted.
@@ -261,7 +261,7 @@ public final class ForwardService implements ForwardHandler {
         own,
         command.caller(),
         at.deadlineMillis(),
-        target(session, command.caller(), done),
+        target(session, own, command.caller(), done),
         done);
   }
 
@@ -331,7 +331,8 @@ public final class ForwardService implements ForwardHandler {
     }
   }
 
-  private ReplyTarget target(Session session, Caller caller, Completion<byte[]> done) {
+  private ReplyTarget target(
+      Session session, Command command, Caller caller, Completion<byte[]> done) {
     return new ReplyTarget() {
       @Override
       public boolean isRemote() {
@@ -363,7 +364,12 @@ public final class ForwardService implements ForwardHandler {
           return;
         }
         boolean hasOutcome = ForwardedErrors.isError(encoded) && state.has(Feature.WRITE_OUTCOMES);
-        done.success(hasOutcome ? ForwardedErrors.encode(encoded, ofError) : encoded);
+        byte[] answer = hasOutcome ? ForwardedErrors.encode(encoded, ofError) : encoded;
+        if (command.replyNeedsCommit(caller.database(), replica.store())) {
+          done.success(answer);
+        } else {
+          done.successWithoutCommit(answer);
+        }
       }
 
       @Override

@@ -18,6 +18,7 @@ import picocli.CommandLine.Command;
       LibraryBenchmark.SpringSession.class,
       LibraryBenchmark.BullMq.class,
       MixBenchmark.class,
+      LoopsBenchmark.class,
       RegionsBenchmark.class,
       RestartsBenchmark.class,
       SoakBenchmark.class,

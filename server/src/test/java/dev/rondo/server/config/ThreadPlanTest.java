@@ -31,4 +31,11 @@ class ThreadPlanTest {
     assertThat(ThreadPlan.eventLoops(config, 2)).isEqualTo(20);
     assertThat(ThreadPlan.readThreads(config, 2, MemoryPlan.of(1L << 30))).isEqualTo(100);
   }
+
+  @Test
+  void onlyLargeNodesAreAdvisedToHaveMoreLoops() {
+    assertThat(ThreadPlan.advisedLoops(10)).isEmpty();
+    assertThat(ThreadPlan.advisedLoops(11)).hasValue(9);
+    assertThat(ThreadPlan.advisedLoops(64)).hasValue(16);
+  }
 }

@@ -61,7 +61,7 @@ final class SimConnection implements ClientConnection {
       reply.writeTo(new ReplyWriter(buffer, session.respVersion()));
       Answer answer = Answer.of(buffer.takeBytes());
       buffer.release();
-      member.afterCommit(() -> end(answer));
+      member.reply(command.replyNeedsCommit(session.database(), member.store()), () -> end(answer));
     }
 
     @Override

@@ -52,8 +52,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A whole {@link Node} with its {@link SimFrontEnd}, on a simulated machine with a disk.
  *
- * <p>Replies leave the process only after a commit; some are delayed a moment, as at the end of a
- * burst.
+ * <p>Replies that need a commit leave the process only after it; some are delayed a moment, as at
+ * the end of a burst.
  */
 final class SimMember implements Inbox {
   /** The prefix of the keys that have the rule {@code deletion=final}. */
@@ -165,7 +165,7 @@ final class SimMember implements Inbox {
     return node;
   }
 
-  private WatchedStore store() {
+  WatchedStore store() {
     if (store == null) {
       throw new IllegalStateException("node " + id() + " does not run");
     }
@@ -595,7 +595,9 @@ final class SimMember implements Inbox {
       longRequests.received(reply);
       writes.received(reply);
     }
-    node().inbox().receive(from, message, reply -> afterCommit(() -> replyTo.send(reply)));
+    node()
+        .inbox()
+        .receive(from, message, reply -> reply(reply.needsCommit(), () -> replyTo.send(reply)));
   }
 
   @Override
@@ -604,9 +606,9 @@ final class SimMember implements Inbox {
   }
 
   /** Lets a reply leave the process. */
-  void afterCommit(Runnable leaving) {
+  void reply(boolean needsCommit, Runnable leaving) {
     WatchedStore current = store();
-    Runnable commit = () -> current.afterCommit(leaving);
+    Runnable commit = needsCommit ? () -> current.afterCommit(leaving) : leaving;
     if (random.nextInt(BURST) == 0) {
       var unused = machine.scheduler().schedule(random.nextInt(2), commit);
     } else {

@@ -267,6 +267,11 @@ final class WatchedStore implements Store {
   }
 
   @Override
+  public boolean isCommitted(Key key) {
+    return real.isCommitted(key);
+  }
+
+  @Override
   public long failedCommits() {
     return real.failedCommits();
   }

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.change.BatchOperation;
+import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Store.Commit;
 import dev.rondo.storage.store.Store.CommitListener;
 import dev.rondo.storage.store.StoreSettings.Fsync;
@@ -248,6 +249,7 @@ public final class CommitQueue implements AutoCloseable {
     }
     committedRows.add(rows);
     outcomes.written(batch, forced);
+    open.uncommitted().batchCommitted();
     open.reuse(batch);
   }
 
@@ -412,6 +414,12 @@ public final class CommitQueue implements AutoCloseable {
     } finally {
       lock.unlock();
     }
+  }
+
+  /** See {@link dev.rondo.storage.store.Store#isCommitted}. */
+  public boolean isCommitted(Key key) {
+    // the order matters: a failure is counted before a later batch hides the lost one
+    return !open.uncommitted().contains(key) && failures == 0;
   }
 
   /** Whether nothing is applied that is not written. */

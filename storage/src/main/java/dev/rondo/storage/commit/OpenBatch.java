@@ -59,6 +59,7 @@ public final class OpenBatch {
   private final RowCounts counts;
   private final SlotCounts slots;
   private final MerkleLeaves leaves;
+  private final UncommittedKeys uncommitted = new UncommittedKeys();
   private final Object lock = new Object();
 
   @GuardedBy("lock")
@@ -89,6 +90,10 @@ public final class OpenBatch {
 
   boolean isEmpty() {
     return size() == 0;
+  }
+
+  UncommittedKeys uncommitted() {
+    return uncommitted;
   }
 
   /** How many operations wait in it. */
@@ -175,6 +180,7 @@ public final class OpenBatch {
         leaves.forgetAll();
       }
     }
+    uncommitted.add(operation);
     operations.add(operation);
     if (encoded != null) {
       records.add(encoded);
@@ -224,6 +230,7 @@ public final class OpenBatch {
       operations = new ArrayList<>(size());
       ByteCursor buffer = spare.getAndSet(null);
       records = new Records(buffer == null ? Records.newBuffer() : buffer);
+      uncommitted.batchTaken();
       counted.clear();
       if (!large.isEmpty()) {
         large = new HashMap<>();

@@ -473,6 +473,11 @@ public final class DiskStore implements Store {
   }
 
   @Override
+  public boolean isCommitted(Key key) {
+    return parts.commits.isCommitted(key);
+  }
+
+  @Override
   public long failedCommits() {
     return parts.commits.failures();
   }

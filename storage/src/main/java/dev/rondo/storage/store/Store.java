@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * makes changes durable.
  *
  * <p>Every reader sees a change as soon as it is applied, but it is durable only after the next
- * {@link #commit}. Commit before a reply leaves the node, also the reply of a read: so no client
- * ever sees a value that a crash could undo.
+ * {@link #commit}. Commit before a reply leaves the node, also the reply of a read, unless its key
+ * {@link #isCommitted}: so no client ever sees a value that a crash could undo.
  *
  * <p>All methods may be called on any thread, also on event loops, which they never block on the
  * disk. They complete on the caller's thread if everything is in memory, and otherwise on a thread
@@ -177,6 +177,15 @@ public interface Store extends MerkleStore, AutoCloseable {
    *     Commit#PENDING}; it receives null, or the failure after which no reply may be sent
    */
   Commit commit(CommitListener whenCommitted);
+
+  /**
+   * Whether all changes of a key that any thread has seen so far are committed, so that a reply
+   * about this key alone needs no {@link #commit}. May be false although they are, and is always
+   * false once a commit has failed.
+   */
+  default boolean isCommitted(Key key) {
+    return false;
+  }
 
   /**
    * How often uncommitted changes were lost. A thread that takes over another one's change must

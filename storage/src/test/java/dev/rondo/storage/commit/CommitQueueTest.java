@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.change.BatchOperation;
 import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.commit.ControlledSink.Written;
 import dev.rondo.storage.counts.MerkleLeaves;
@@ -98,6 +99,43 @@ class CommitQueueTest implements CommitQueue.Outcomes {
   void writesNothingWhenNothingIsOpen() {
     done();
     assertThat(sink.written).isEmpty();
+  }
+
+  @Test
+  void keyIsCommittedOnlyAfterItsBatchWasWritten() {
+    CountDownLatch gate = sink.hold();
+    CompletableFuture<Void> writer = heldWriter();
+    assertThat(queue.isCommitted(TestStore.key("k"))).isFalse();
+    assertThat(queue.isCommitted(TestStore.key("k").inDatabase(7))).isFalse();
+    assertThat(queue.isCommitted(TestStore.key("other"))).isTrue();
+
+    append(10);
+    gate.countDown();
+    writer.join();
+    assertThat(queue.isCommitted(TestStore.key("k"))).as("changed again meanwhile").isFalse();
+    done();
+    assertThat(queue.isCommitted(TestStore.key("k"))).isTrue();
+  }
+
+  @Test
+  void operationWithoutARowLeavesNoKeyCommitted() {
+    open.append(new BatchOperation.SetOverflow(1, true));
+    assertThat(queue.isCommitted(TestStore.key("k"))).isFalse();
+    done();
+    assertThat(queue.isCommitted(TestStore.key("k"))).isTrue();
+  }
+
+  @Test
+  void laterBatchDoesNotCommitALostChange() {
+    sink.failing = true;
+    append(10);
+    assertThatThrownBy(this::done).isInstanceOf(StoreException.class);
+    sink.failing = false;
+    queue.tryAgain();
+    open.append(new BatchOperation.SetOverflow(1, true));
+    done();
+
+    assertThat(queue.isCommitted(TestStore.key("k"))).isFalse();
   }
 
   @Test

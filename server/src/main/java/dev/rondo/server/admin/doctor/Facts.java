@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param spreadScript the busiest script with keys of several slots; null for none
  * @param flushes what it retains of each flush; null for nothing
  * @param background null from a node of release 0.3.0
+ * @param advisedIoThreads null unless the default of {@code io-threads} leaves CPUs unused
  * @param secrets a short hash of its users and passwords, which no finding shows; null during a
  *     rotation of the cluster secret
  * @param settings those that should be equal on all nodes
@@ -59,6 +60,7 @@ public record Facts(
     @Nullable SpreadScript spreadScript,
     @Nullable List<FlushReport> flushes,
     @Nullable Background background,
+    @Nullable Long advisedIoThreads,
     @Nullable String secrets,
     Map<String, String> settings) {
 

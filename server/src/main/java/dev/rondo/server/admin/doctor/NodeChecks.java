@@ -63,6 +63,7 @@ final class NodeChecks {
       Optional.ofNullable(facts.spreadScript()).ifPresent(checks::script);
       facts.hints().forEach(checks::hints);
       Optional.ofNullable(facts.background()).ifPresent(checks::background);
+      Optional.ofNullable(facts.advisedIoThreads()).ifPresent(checks::ioThreads);
       Optional.ofNullable(facts.repair()).ifPresent(checks::repair);
       Optional.ofNullable(facts.certificateExpiresMillis()).ifPresent(checks::certificate);
     }
@@ -329,6 +330,14 @@ final class NodeChecks {
           "The work goes on slowly, so that clients do not wait. Reduce the load, or add CPUs or nodes.",
           "");
     }
+  }
+
+  private void ioThreads(long advised) {
+    found(
+        Check.CPUS_UNUSED,
+        name + " has more CPUs than the default number of event loops can use.",
+        "Set io-threads %d in its config file, and restart it.".formatted(advised),
+        "");
   }
 
   private void hints(Facts.Hints hints) {

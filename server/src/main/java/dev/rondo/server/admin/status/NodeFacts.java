@@ -19,6 +19,7 @@ import dev.rondo.server.config.MemoryPlan;
 import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.Settings;
 import dev.rondo.server.config.StorageSettings;
+import dev.rondo.server.config.ThreadPlan;
 import dev.rondo.server.config.Version;
 import dev.rondo.server.edge.tls.Tls;
 import dev.rondo.server.edge.tls.TlsReport;
@@ -33,6 +34,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -136,6 +138,7 @@ public final class NodeFacts implements Supplier<Facts> {
             .orElse(null),
         flushes(),
         background(),
+        advisedIoThreads(),
         isRotatingSecret() ? null : secrets(), // the nodes salt it with different secrets
         settings());
   }
@@ -143,6 +146,12 @@ public final class NodeFacts implements Supplier<Facts> {
   private @Nullable List<FlushReport> flushes() {
     List<FlushReport> all = RetainedFlush.in(store).stream().map(parts.flushes()::report).toList();
     return all.isEmpty() ? null : all;
+  }
+
+  private @Nullable Long advisedIoThreads() {
+    OptionalInt advised = ThreadPlan.advisedLoops(Runtime.getRuntime().availableProcessors());
+    boolean isSet = config.get(NetworkSettings.IO_THREADS) > 0;
+    return isSet || advised.isEmpty() ? null : Long.valueOf(advised.getAsInt());
   }
 
   private Facts.Background background() {

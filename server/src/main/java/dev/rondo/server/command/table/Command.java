@@ -1,6 +1,7 @@
 package dev.rondo.server.command.table;
 
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.store.Store;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -109,6 +110,26 @@ public final class Command {
     Key key = key(database, spec.onlyKey());
     firstKey = key;
     return key;
+  }
+
+  /**
+   * Whether the reply needs a commit before it leaves the node. That of a single-key command does
+   * not, if its key is committed. To be asked after the reply was written.
+   */
+  public boolean replyNeedsCommit(int database, Store store) {
+    Key key = soleKey(database);
+    return key == null || !store.isCommitted(key);
+  }
+
+  /** The only key on which the reply depends, or null. */
+  private @Nullable Key soleKey(int database) {
+    boolean hasOneKey =
+        spec.onlyKey() > 0
+            && hasArity()
+            && spec.transactionRunner() == null
+            && !is(CommandFlag.WHOLE_KEYSPACE)
+            && !is(CommandFlag.BLOCKING);
+    return hasOneKey ? firstKey(database) : null;
   }
 
   /** As {@link #keys}, each also in the second database of a COPY or MOVE. */

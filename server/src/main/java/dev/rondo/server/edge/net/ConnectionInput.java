@@ -492,7 +492,7 @@ final class ConnectionInput implements RequestSink {
         return;
       }
       output.followInvalidations(command);
-      output.enterGate();
+      output.enterGate(command.replyNeedsCommit(session.database(), context.store()));
       if (place != null) {
         resumeIfStopped();
       }

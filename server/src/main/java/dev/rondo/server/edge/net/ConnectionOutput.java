@@ -74,6 +74,9 @@ final class ConnectionOutput {
   /** The invalidations for this client that were written since replies last left. */
   private List<CompletableFuture<Void>> written = List.of();
 
+  /** Whether a reply that has not passed the gate, and is not held there, needs a commit. */
+  private boolean showsUncommitted;
+
   private boolean atGate;
 
   private boolean gathers;
@@ -117,6 +120,14 @@ final class ConnectionOutput {
 
   /** Sends the replies written so far when their changes are committed. */
   void enterGate() {
+    enterGate(true);
+  }
+
+  /**
+   * @param needsCommit whether the latest reply may show an uncommitted change
+   */
+  void enterGate(boolean needsCommit) {
+    showsUncommitted |= needsCommit;
     if (!atGate) {
       atGate = true;
       gate().enter(answers);
@@ -149,10 +160,16 @@ final class ConnectionOutput {
     }
 
     @Override
+    public boolean needsCommit() {
+      return showsUncommitted || sender.waitsAtGate();
+    }
+
+    @Override
     public void leave() {
       if (atGate) {
         return; // another sender has started a command of this client, which needs the next commit
       }
+      showsUncommitted = false;
       if (mayGather()) {
         gather();
       } else if (!written.isEmpty() || !awaited.isDone() || !delayed.isEmpty()) {
@@ -165,6 +182,7 @@ final class ConnectionOutput {
 
     @Override
     public CommitGate.Held hold() {
+      showsUncommitted = false;
       cancelGatheringEnd();
       ReplyQueue.Chunk chunk = sender.waitAtGate(replies.take());
       Delayed next = new Delayed(chunk, awaited);

@@ -82,11 +82,6 @@ public final class EventLoops implements AutoCloseable {
     return balancer;
   }
 
-  /** How many event loops serve the active connections. */
-  public int inUse() {
-    return balancer.inUse();
-  }
-
   EventLoopGroup group() {
     return group;
   }

@@ -10,6 +10,7 @@ import dev.rondo.server.session.Monitors;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Sessions;
 import dev.rondo.server.session.Subscriptions;
+import dev.rondo.storage.store.Store;
 import java.time.InstantSource;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -30,6 +31,7 @@ import java.util.function.Supplier;
  */
 public record NetworkContext(
     Dispatcher dispatcher,
+    Store store,
     Sessions sessions,
     Monitors monitors,
     Subscriptions subscriptions,

@@ -129,6 +129,10 @@ final class ReplySender {
                         }));
   }
 
+  boolean waitsAtGate() {
+    return chunksAtGate > 0;
+  }
+
   boolean isEmpty() {
     return chunksAtGate == 0 && unsent.isEmpty();
   }

@@ -1,5 +1,6 @@
 package dev.rondo.server.tools.cli;
 
+import dev.rondo.server.config.ThreadPlan;
 import dev.rondo.server.tools.sizing.Costs;
 import dev.rondo.server.tools.sizing.SizePlan;
 import java.util.ArrayList;
@@ -133,8 +134,11 @@ record PlanReport(SizePlan.Load load, SizePlan.Machine machine, Costs.Run run, S
     } else if (counted < machine.cores()) {
       warnings.add(
           text(
-              "the plan counts only %d of a node's %d CPUs, because its event loops cannot use more.",
-              counted, machine.cores()));
+              "the plan counts only %d of a node's %d CPUs, because it has %d event loops by default. Set io-threads %d, and measure.",
+              counted,
+              machine.cores(),
+              ThreadPlan.MAX_LOOPS,
+              ThreadPlan.advisedLoops(machine.cores()).orElseThrow()));
     }
     if (run.cpusPerLoop() < MIN_CPUS_PER_LOOP) {
       warnings.add("the nodes of the measured run were nearly idle; measure at a higher --rate.");

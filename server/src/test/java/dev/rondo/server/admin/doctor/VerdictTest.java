@@ -255,6 +255,17 @@ class VerdictTest {
   }
 
   @Test
+  void largeNodeIsAdvisedToHaveMoreEventLoops() {
+    String fields = "\"advised-io-threads\":14,\"limits\":[]";
+    facts =
+        Map.of(new NodeId(3), JsonReader.read(FACTS.replace("\"limits\":[]", fields), Facts.class));
+    assertThat(verdict("uuu", "123").findings())
+        .filteredOn(finding -> finding.finding().equals("cpus-unused"))
+        .singleElement()
+        .satisfies(finding -> assertThat(finding.remedy()).startsWith("Set io-threads 14 "));
+  }
+
+  @Test
   void starvedJobsAreNamed() {
     String fields =
         """

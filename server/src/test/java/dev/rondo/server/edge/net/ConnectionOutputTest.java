@@ -67,6 +67,53 @@ final class ConnectionOutputTest {
   }
 
   @Test
+  void replyAboutACommittedKeyCausesNoCommit() {
+    net.store.committedKeys.add("a");
+    NetFixture.Client client = net.connect();
+    client.send("FAST a");
+    net.endIteration();
+
+    assertThat(client.received()).isEqualTo(bulk("a"));
+    assertThat(net.store.commits).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void replyAboutACommittedKeyPassesOtherClientsButNotItsOwn(boolean inOneIteration) {
+    net.store.committedKeys.add("a");
+    net.store.outcome = Commit.PENDING;
+    NetFixture.Client waiting = net.connect();
+    NetFixture.Client other = net.connect();
+    waiting.send("FAST changed");
+    if (!inOneIteration) {
+      net.endIteration();
+    }
+    waiting.send("FAST a");
+    other.send("FAST a");
+    net.endIteration();
+
+    assertThat(other.received()).isEqualTo(bulk("a"));
+    assertThat(waiting.received()).isEmpty();
+    while (!net.store.pending.isEmpty()) {
+      net.decideOldest(null);
+    }
+    assertThat(waiting.received()).isEqualTo(bulk("changed") + bulk("a"));
+  }
+
+  @Test
+  void passingReplyDoesNotReleaseALaterOneThatAwaitsItsCommit() {
+    net.store.committedKeys.add("a");
+    net.store.outcome = Commit.PENDING;
+    NetFixture.Client client = net.connect();
+    client.send("LATER a", "FAST changed");
+    net.endIteration();
+    net.answerNext();
+    net.endIteration();
+
+    assertThat(client.received()).isEmpty();
+  }
+
+  @Test
   void repliesLeaveAtTheEndOfTheIteration() {
     NetFixture.Client client = net.connect();
     client.send("NOW a", "NOW b");

@@ -66,7 +66,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
@@ -96,6 +98,12 @@ final class NetFixture implements AutoCloseable {
   long nowMillis;
 
   boolean pipelineOverlap = true;
+
+  /** The moves that wait for published messages. */
+  final List<Runnable> awaitingPublished = new ArrayList<>();
+
+  /** For the next clients; null keeps each on its own loop. */
+  @Nullable LoopBalancer balancer;
 
   /** The calls that wait for their answer, in the order they came. */
   final Deque<Invocation> unanswered = new ArrayDeque<>();
@@ -153,6 +161,7 @@ final class NetFixture implements AutoCloseable {
                     row("big", 2, NetFixture::big),
                     row("long", 2, NetFixture::inParts),
                     row("join", 1, call -> call.replyAlways(out -> out.simple("joined"))),
+                    CommandSpec.named("publish", 1, CommandGroup.PUBSUB, Invocation::replyOk),
                     row("bye", 1, NetFixture::bye))),
             new Replica(store, clock, new HybridClock(clock), Deletions.PURGE).keyspace(),
             CommandChecks.withoutLimits(pause, clock),
@@ -168,6 +177,7 @@ final class NetFixture implements AutoCloseable {
     context =
         new NetworkContext(
             dispatcher,
+            store,
             sessions,
             monitors,
             new Subscriptions(),
@@ -179,7 +189,7 @@ final class NetFixture implements AutoCloseable {
             waitingMemory,
             openRequests,
             new UnsentInvalidations(),
-            Runnable::run,
+            awaitingPublished::add,
             () -> maxWaitMillis,
             () -> pipelineOverlap ? PipelineOrder.Mode.CONNECTION : PipelineOrder.Mode.STRICT,
             () -> RequestLimits.DEFAULT,
@@ -281,7 +291,11 @@ final class NetFixture implements AutoCloseable {
                   () -> maxWaitMillis, () -> nowMillis * 1_000_000, channel.eventLoop()));
       this.connection =
           new Connection(
-              context, channel, new LoopBalancer(channel.eventLoop()), any -> shared, false);
+              context,
+              channel,
+              balancer == null ? new LoopBalancer(channel.eventLoop()) : balancer,
+              any -> shared,
+              false);
       channel.pipeline().addLast(connection);
       channels.add(channel);
     }
@@ -335,6 +349,14 @@ final class NetFixture implements AutoCloseable {
     final List<Integer> prefetches = new ArrayList<>();
 
     final Deque<CommitListener> pending = new ArrayDeque<>();
+
+    /** The names of the keys that have no uncommitted change. */
+    final Set<String> committedKeys = new HashSet<>();
+
+    @Override
+    public boolean isCommitted(Key key) {
+      return committedKeys.contains(new String(key.bytes(), ISO_8859_1));
+    }
 
     @Override
     public long failedCommits() {

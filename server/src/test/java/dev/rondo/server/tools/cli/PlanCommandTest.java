@@ -62,6 +62,7 @@ class PlanCommandTest {
   @ParameterizedTest
   @CsvSource({
     "--cores 32, counts only 10 of a node's 32 CPUs",
+    "--cores 12, Set io-threads 10",
     "--nodes 3, 3 nodes are too few",
     "--clients cluster --disk-reads 50 --disk-latency 1, the ceiling of the read threads lets a node use only",
     "--session-size 8kb, measure with --bytes 8192"
