@@ -21,7 +21,7 @@ final class Ceilings {
   private static final double COLLECT_MICROS = 5.6;
   private static final double COLLECT_MICROS_PER_MILLI = 7;
 
-  /** The collector was measured with so many threads; a node has one for every two CPUs. */
+  /** The collector's time is estimated for so many threads; a node has one for every two CPUs. */
   private static final int COLLECTOR_THREADS = 4;
 
   private Ceilings() {}
