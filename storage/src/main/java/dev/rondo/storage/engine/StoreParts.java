@@ -244,7 +244,6 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
             collector,
             commits,
             writer,
-            guard,
             budget.of(BackgroundJob.COMPRESSION),
             bodyFileBytes);
     learner =

@@ -1,12 +1,14 @@
 package dev.rondo.storage.writebehind;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.background.JobAccount;
 import dev.rondo.storage.background.JobSteps;
 import dev.rondo.storage.bodies.BodyLog;
 import dev.rondo.storage.commit.CommitQueue;
-import dev.rondo.storage.commit.DiskGuard;
 import dev.rondo.storage.rows.BodyMover;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Replaces the live bodies of the {@link CompressionBacklog} with compressed copies, the oldest
@@ -14,11 +16,10 @@ import dev.rondo.storage.rows.BodyMover;
  * Thread-safe; not for event loops.
  */
 public final class BacklogCompressor {
+  private static final Logger LOG = LoggerFactory.getLogger(BacklogCompressor.class);
+
   /** About a millisecond of work, which is committed together. */
   private static final int STEP_BYTES = 64 << 10;
-
-  /** The copies leave room for so many files of the clients' writes. */
-  private static final int RESERVED_FILES = 8;
 
   /** Emptier files are left to the collector, which compresses the bodies that it moves. */
   private static final double MAX_GARBAGE_SHARE = 0.95;
@@ -29,7 +30,6 @@ public final class BacklogCompressor {
   private final BodyCollector collector;
   private final CommitQueue commits;
   private final TableWriter writer;
-  private final DiskGuard guard;
   private final JobAccount account;
   private final long fileBytes;
   private volatile boolean isCancelled;
@@ -48,7 +48,6 @@ public final class BacklogCompressor {
       BodyCollector collector,
       CommitQueue commits,
       TableWriter writer,
-      DiskGuard guard,
       JobAccount account,
       long fileBytes) {
     this.backlog = backlog;
@@ -57,7 +56,6 @@ public final class BacklogCompressor {
     this.collector = collector;
     this.commits = commits;
     this.writer = writer;
-    this.guard = guard;
     this.account = account;
     this.fileBytes = fileBytes;
   }
@@ -99,16 +97,19 @@ public final class BacklogCompressor {
         return file.start() + file.bytes();
       }
     }
-    return bodies.readInOrder(position, STEP_BYTES, mover::compress);
+    try {
+      return bodies.readInOrder(position, STEP_BYTES, mover::compress);
+    } catch (StoreException e) {
+      if (file == null || e.kind() != StoreException.Kind.IO || commits.failure() != null) {
+        throw e;
+      }
+      LOG.warn("the values of one file stay uncompressed, because it cannot be read", e);
+      return file.start() + file.bytes();
+    }
   }
 
   private boolean isDue() {
-    return !isCancelled
-        && !backlog.isEmpty()
-        && bodies.dictionaries().isCompressing()
-        && commits.failure() == null
-        && !writer.isFailing()
-        && guard.roomBytes() > RESERVED_FILES * fileBytes;
+    return !isCancelled && backlog.isDue() && commits.failure() == null && !writer.isFailing();
   }
 
   /** Ends the work in progress early, now and in future. */

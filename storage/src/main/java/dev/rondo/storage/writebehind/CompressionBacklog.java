@@ -7,6 +7,7 @@ import dev.rondo.storage.commit.DiskGuard;
 import dev.rondo.storage.compression.Dictionaries;
 import dev.rondo.storage.table.MetaRows;
 import dev.rondo.storage.table.Table;
+import java.util.OptionalLong;
 
 /**
  * The part of the body log that was written without compression, because there was no dictionary or
@@ -21,6 +22,11 @@ public final class CompressionBacklog {
    * Plain bodies need more disk space, and their compressed copies are added before it is freed.
    */
   private static final int ROOM_FACTOR = 2;
+
+  /** The compressed copies leave room for this many files of the clients' writes. */
+  private static final int RESERVED_FILES = 8;
+
+  private static final long NOT_SAVED = -1;
 
   private final BodyLog bodies;
   private final Dictionaries dictionaries;
@@ -55,8 +61,9 @@ public final class CompressionBacklog {
     this.table = table;
     this.fileBytes = fileBytes;
     this.end = bodies.end();
-    this.savedStart = MetaRows.readBacklog(table).orElse(dictionaries.count() == 0 ? 0 : end);
-    this.start = Math.min(savedStart, end);
+    OptionalLong saved = MetaRows.readBacklog(table);
+    this.savedStart = saved.orElse(NOT_SAVED);
+    this.start = Math.min(saved.orElse(dictionaries.count() == 0 ? 0 : end), end);
   }
 
   /** Decides whether compression is deferred. To be called several times per second. */
@@ -64,10 +71,17 @@ public final class CompressionBacklog {
     long from = start();
     boolean hasWork = from < bodies.end() && dictionaries.hasCurrent();
     dictionaries.defer(
-        hasWork
-            && saturation.measure()
-            && guard.roomBytes() > ROOM_FACTOR * bodies.bytesFrom(from));
+        hasWork && saturation.measure() && roomBytes() > ROOM_FACTOR * bodies.bytesFrom(from));
     update();
+  }
+
+  private long roomBytes() {
+    return guard.roomBytes() - RESERVED_FILES * fileBytes;
+  }
+
+  /** Whether there is a backlog, and a dictionary, CPU time and disk space to compress it. */
+  boolean isDue() {
+    return !isEmpty() && dictionaries.isCompressing() && roomBytes() > 0;
   }
 
   /** Adds the bodies since the last update if they were stored plain. */
@@ -104,9 +118,16 @@ public final class CompressionBacklog {
     start = Math.max(start, position);
   }
 
-  /** Saves the start if it has moved by about a file; may wait for the disk. */
+  /**
+   * Saves the start if it has moved by about a file; may wait for the disk. It is first saved once
+   * there is a dictionary, because from then on the next process would assume no backlog.
+   */
   void saveIfMoved() {
-    if (Math.abs(start() - savedStart) >= fileBytes && !guard.isFull()) {
+    boolean isOutdated =
+        savedStart == NOT_SAVED
+            ? dictionaries.count() > 0
+            : Math.abs(start() - savedStart) >= fileBytes;
+    if (isOutdated && !guard.isFull()) {
       save();
     }
   }

@@ -75,9 +75,12 @@ public final class DictionaryLearner implements Compression {
   @GuardedBy("this")
   private boolean wasSampleSmall;
 
-  /** Whether the backlog of an earlier process needs a dictionary, even if nothing is written. */
+  /**
+   * Whether a backlog needs a dictionary, even if nothing is written: the process is new, or the
+   * dictionary was retired before the backlog had ended.
+   */
   @GuardedBy("this")
-  private boolean hasInheritedBacklog;
+  private boolean backlogNeedsDictionary;
 
   /**
    * @param isAllowed whether the format and the free disk space allow another dictionary
@@ -103,7 +106,7 @@ public final class DictionaryLearner implements Compression {
     this.isAllowed = isAllowed;
     this.minSamples = minSamples;
     this.backlog = backlog;
-    this.hasInheritedBacklog = !backlog.isNegligible();
+    this.backlogNeedsDictionary = !backlog.isNegligible();
   }
 
   @Override
@@ -125,10 +128,7 @@ public final class DictionaryLearner implements Compression {
 
   @Override
   public Stats stats() {
-    boolean isRewriting =
-        rewrites.get() > 0
-            || collector.isRewriting()
-            || (dictionaries.hasCurrent() && !backlog.isEmpty());
+    boolean isRewriting = rewrites.get() > 0 || collector.isRewriting() || backlog.isDue();
     BodyUsage usage = bodies.usage();
     return new Stats(
         usage.ratio(),
@@ -141,6 +141,9 @@ public final class DictionaryLearner implements Compression {
   /** To be called regularly, on a thread that may wait for the disk. */
   public synchronized void tick() {
     ticksSinceAttempt++;
+    if (dictionaries.hasCurrent()) {
+      backlogNeedsDictionary = !backlog.isNegligible();
+    }
     int requests = rewrites.get();
     if (requests > 0) {
       beginRewrite(requests);
@@ -184,7 +187,7 @@ public final class DictionaryLearner implements Compression {
 
   @GuardedBy("this")
   private boolean isDue() {
-    if (newWrites() < minSamples && !hasInheritedBacklog) {
+    if (newWrites() < minSamples && (!backlogNeedsDictionary || dictionaries.hasCurrent())) {
       return false;
     }
     if (dictionaries.hasCurrent() && !dictionaries.isCompressing()) {
@@ -223,7 +226,7 @@ public final class DictionaryLearner implements Compression {
     }
     ticksSinceAttempt = 0;
     pauseTicks = Math.min(MAX_PAUSE_TICKS, 2 * pauseTicks);
-    hasInheritedBacklog = false;
+    backlogNeedsDictionary = false;
     backlog.update();
     JobSteps steps = account.steps();
     boolean isLearned =

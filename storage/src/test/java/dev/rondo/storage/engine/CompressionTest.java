@@ -249,7 +249,7 @@ class CompressionTest {
     Body page = body("page:0");
     tick(10);
     assertThat(compressed("burst:")).isZero();
-    assertThat(stats().isRewriting()).isTrue();
+    assertThat(stats().isRewriting()).as("a backlog that waits is no rewrite").isFalse();
 
     endSaturation();
     assertThat(compressed("burst:")).isEqualTo(SESSIONS - 1);
@@ -331,10 +331,34 @@ class CompressionTest {
   }
 
   @Test
+  void theFirstBacklogSurvivesACrash() throws IOException {
+    learn();
+    saturate();
+    write("burst", 0, 1000);
+    Path killed = CrashedFiles.copy(store, data, directory.resolve("killed"));
+    store.close();
+    store = TestStore.open(killed).compressing();
+    tickUntil(() -> compressed("burst") == 1000);
+    assertWhole();
+  }
+
+  @Test
+  void aBadSectorDoesNotStopTheCompressionOfLaterFiles() {
+    store.compressing();
+    synchronized (parts().learner) {
+      store.set("first", "x".repeat(2000));
+      store.commit();
+      store.bodies.badSector = parts().bodies.segments().get(0).start();
+      write("later", 0, SESSIONS);
+    }
+    tickUntil(() -> compressed("later") == SESSIONS);
+  }
+
+  @Test
   void compressionIsNotDeferredOnAFillingDisk() {
     learn();
     saturate();
-    AtomicLong freeBytes = new AtomicLong(1 << 20);
+    AtomicLong freeBytes = new AtomicLong(9 << 20);
     DiskGuard guard = new DiskGuard(0, freeBytes::get, parts().guard.reserve());
     try (BodyLog log = new BodyLog(new BodyDirectory(directory), guard.reserve(), 1 << 20)) {
       var backlog =
@@ -346,7 +370,7 @@ class CompressionTest {
       backlog.tick();
       assertThat(log.dictionaries().isCompressing()).isFalse();
 
-      freeBytes.set(1500);
+      freeBytes.set((8 << 20) + 1500); // the compressor leaves room for eight files
       backlog.tick();
       assertThat(log.dictionaries().isCompressing()).isTrue();
     }
