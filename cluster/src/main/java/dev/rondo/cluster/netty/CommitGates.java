@@ -26,6 +26,15 @@ public final class CommitGates implements Iterations {
 
   private static final Logger LOG = LoggerFactory.getLogger(CommitGates.class);
 
+  private static final Departure NOTHING =
+      new Departure() {
+        @Override
+        public void leave() {}
+
+        @Override
+        public void drop() {}
+      };
+
   private final EventLoop[] loops;
   private final CommitGate[] gates;
 
@@ -54,6 +63,13 @@ public final class CommitGates implements Iterations {
       throw new IllegalStateException("a channel on a foreign event loop");
     }
     return gate;
+  }
+
+  /** Has each event loop commit once, even if it has no reply to send. */
+  public void commitOnAllLoops() {
+    for (EventLoop loop : loops) {
+      loop.execute(() -> atEnd(NOTHING));
+    }
   }
 
   @Override

@@ -76,6 +76,13 @@ final class ConnectionMover {
     }
   }
 
+  /** Holding requests back does not end the pushes, so a move that waits for them is given up. */
+  void pushed() {
+    if (phase == Phase.DRAINING) {
+      phase = Phase.STAYING;
+    }
+  }
+
   private void leave() {
     affinity.move(
         connection::isSettled,

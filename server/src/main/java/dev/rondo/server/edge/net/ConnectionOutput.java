@@ -403,6 +403,7 @@ final class ConnectionOutput {
       cancelSoftLimitEnd(); // the client has caught up since the last message
     }
     push.write().run();
+    connection.mover().pushed();
     endGathering();
     enterGate();
     long unsent = unsentBytes();

@@ -39,6 +39,9 @@ public final class EventLoops implements AutoCloseable {
   private final LoopBalancer balancer;
   private final Map<Executor, Coalescing> coalescings = new HashMap<>();
 
+  /** Used only on the gossip loop. */
+  private long noticedFailures;
+
   /**
    * @param count the number of event loops for clients and for data of other nodes; there is one
    *     more for gossip, which must not wait for them
@@ -71,10 +74,24 @@ public final class EventLoops implements AutoCloseable {
       LoopLoads loads = new LoopLoads(group, nanoClock);
       var unused =
           gossip.scheduleWithFixedDelay(
-              () -> balancer.sample(loads.sinceLastCall(), busyLoad.getAsDouble()),
+              () -> {
+                balancer.sample(loads.sinceLastCall(), busyLoad.getAsDouble());
+                noticeFailures(store.failedCommits());
+              },
               LoopBalancer.SAMPLE_MILLIS,
               LoopBalancer.SAMPLE_MILLIS,
               TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /**
+   * The store reports a failed commit once to each thread. A loop that is not in use would get that
+   * report with its next clients, perhaps hours later, and would drop their replies.
+   */
+  private void noticeFailures(long failedCommits) {
+    if (failedCommits != noticedFailures) {
+      noticedFailures = failedCommits;
+      gates.commitOnAllLoops();
     }
   }
 

@@ -67,6 +67,22 @@ final class ConnectionMoverTest {
   }
 
   @Test
+  void pushedMessagesDoNotKeepRequestsFromStarting() {
+    NetFixture.Client client = dueToMove(new EmbeddedChannel());
+    client.send("LATER a");
+    client.send("LATER b");
+    net.answerNext();
+    net.endIteration();
+    client.send("LATER c");
+
+    client.connection.push(out -> out.bulk("news"));
+    client.channel.runPendingTasks();
+    net.endIteration();
+
+    assertThat(net.unanswered).hasSize(2);
+  }
+
+  @Test
   void clientThatDoesNotReadStaysAndIsServed() {
     NetFixture.Client client = dueToMove(new SlowSocket(4096));
     client.send("BIG 10000");
