@@ -103,9 +103,11 @@ final class JvmOptions {
   static List<String> ofMember(JvmFeatures java) {
     // By default, the compiler leaves out the branches that have never run, and discards a method
     // when one does. The first ring change takes such branches in some 150 methods of the request
-    // path, on all nodes at once, which then run in the interpreter for a second.
+    // path, on all nodes at once, which then run in the interpreter for a second. With this limit,
+    // a method keeps all its branches once it has been discarded for one, as most are in the warm-up.
+    // A limit of 0 would also end the speculation on types and nulls, which saves 5% of CPU time.
     List<String> options =
-        new ArrayList<>(List.of("-XX:PerMethodTrapLimit=0", "-XX:PerBytecodeTrapLimit=0"));
+        new ArrayList<>(List.of("-XX:PerMethodTrapLimit=1", "-XX:PerBytecodeTrapLimit=0"));
     if (java.cpus() <= FEW_CPUS) {
       // Compiling would delay requests for minutes. Less inlining saves more than half of that
       // work, and costs a warm node up to a tenth more CPU time.

@@ -18,7 +18,7 @@ class JvmOptionsTest {
     assertThat(JvmOptions.ofMember(new JvmFeatures(17, 3, false, false, false)))
         .contains("-XX:MaxInlineLevel=9", "-Drondo.warm-up.nice=12");
     assertThat(JvmOptions.ofMember(new JvmFeatures(17, 4, false, false, false)))
-        .containsExactly("-XX:PerMethodTrapLimit=0", "-XX:PerBytecodeTrapLimit=0");
+        .containsExactly("-XX:PerMethodTrapLimit=1", "-XX:PerBytecodeTrapLimit=0");
   }
 
   @Test
