@@ -151,6 +151,9 @@ public final class DictionaryLearner implements Compression {
         && Math.abs(clock.millis() - learnedMillis) >= lifetimeMillis) {
       replaceExpired();
     } else if (isDue()) {
+      if (newWrites() < minSamples) {
+        writer.writeAll(); // without recent writes, the sample comes from the table
+      }
       var unused = learn(true);
     }
   }

@@ -230,7 +230,7 @@ class CompressionTest {
 
   private void endSaturation() {
     parts().budget.saturation().follow(List.of());
-    tickUntil(() -> !stats().isRewriting());
+    tickUntil(() -> parts().bodies.dictionaries().isCompressing() && !stats().isRewriting());
   }
 
   private long compressed(String prefix) {
@@ -333,6 +333,7 @@ class CompressionTest {
   @Test
   void theFirstBacklogSurvivesACrash() throws IOException {
     learn();
+    tick(1);
     saturate();
     write("burst", 0, 1000);
     Path killed = CrashedFiles.copy(store, data, directory.resolve("killed"));
@@ -349,9 +350,9 @@ class CompressionTest {
       store.set("first", "x".repeat(2000));
       store.commit();
       store.bodies.badSector = parts().bodies.segments().get(0).start();
-      write("later", 0, SESSIONS);
+      write("later", 0, 1000);
     }
-    tickUntil(() -> compressed("later") == SESSIONS);
+    tickUntil(() -> compressed("later") == 1000);
   }
 
   @Test
