@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A write that this node has applied, and whose reply waits for the replicas.
  *
- * @param lease under which it was made; null without one
- * @param isLeased whether it has a ballot; if not, it is a weak write
+ * @param lease the lease under which the write was applied; null if there was none
+ * @param isLeased whether the write has a ballot; if not, it is a weak write
  * @param open is notified when a majority of the replicas has the version
  * @param done receives the result when the request's level is met, else a failure of kind TIMEOUT
  */
@@ -51,12 +51,15 @@ record AppliedWrite<T extends @Nullable Object>(
     }
   }
 
-  /** One of the slots of its rows. */
+  /** Returns the slot of the first row, or a slot of the request if the write has no rows. */
   int slot() {
     return part.rows().isEmpty() ? request.slot() : part.rows().get(0).key().slot();
   }
 
-  /** There are no hints for emptied databases, so every replica must confirm these. */
+  /**
+   * Returns the level that the write must reach. A flush cannot be stored as a hint, so every
+   * replica must confirm it.
+   */
   Level level() {
     return flushes() ? Level.Named.ALL : request.level();
   }
@@ -79,7 +82,10 @@ record AppliedWrite<T extends @Nullable Object>(
     return !part.record().flushed().isEmpty();
   }
 
-  /** As in {@link WriteMessages.Write}; no replica refuses a weak write. */
+  /**
+   * Returns the lease number that replicas check (see {@link WriteMessages.Write}). A weak write
+   * names no lease, so no replica refuses it.
+   */
   long leaseNumber(ClusterState scope) {
     if (lease != null && isLeased) {
       return lease.number();
@@ -97,7 +103,10 @@ record AppliedWrite<T extends @Nullable Object>(
     done.success(result);
   }
 
-  /** Fallback nodes have taken it instead of a majority; empty if it cannot count that way. */
+  /**
+   * Returns the weak write that replaces this leased write after fallback nodes have taken it in
+   * place of a majority. The result is empty if the write cannot be rewritten.
+   */
   Optional<WeakRewrite> weakRewrite(ClusterState state) {
     return WeakRewrite.of(
         state.leasedActor(),
@@ -107,7 +116,7 @@ record AppliedWrite<T extends @Nullable Object>(
         Completions.of(rewritten -> succeed(), cause -> fail(NO_MAJORITY)));
   }
 
-  /** Ends without being sent, because this node may have lost the version. */
+  /** Fails the write without sending it, because a failed commit may have lost its version here. */
   void giveUp() {
     open.end(false);
     fail("the disk has failed; the write may have been applied");

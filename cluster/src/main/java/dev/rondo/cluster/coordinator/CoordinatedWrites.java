@@ -37,8 +37,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes that this node coordinates. {@link WriteRetries} lets each wait until nothing is in
- * its way. Then it is applied to this node's copy, and the result is sent to the other replicas.
+ * The writes that this node coordinates. {@link WriteRetries} holds each write until it may run.
+ * The write is then applied to this node's copy, and the result is sent to the other replicas.
  * Thread-safe.
  */
 public final class CoordinatedWrites {
@@ -94,10 +94,10 @@ public final class CoordinatedWrites {
   }
 
   /**
-   * Gives a key a version of this term that a majority has, unless it has one, or its absence is
-   * certain.
+   * Rewrites a key under a ballot of this term and replicates it to a majority. Nothing is written
+   * if the key already has such a version, or if its absence is certain.
    *
-   * @param done receives whether it has a row
+   * @param done receives whether the key has a row
    */
   public void writeBack(Key key, Level level, long deadlineNanos, Completion<Boolean> done) {
     WriteAdmission.Request request =
@@ -168,7 +168,7 @@ public final class CoordinatedWrites {
   /**
    * Runs work on this node's copies of its keys, and replicates its changes.
    *
-   * @param sent runs when its changes are applied here and on their way to the replicas
+   * @param sent runs when the changes have been applied here and handed to replication
    */
   public <T extends @Nullable Object> void transact(
       WriteAdmission.Request request,
@@ -243,7 +243,10 @@ public final class CoordinatedWrites {
         : leaseholder.permit(request, lease);
   }
 
-  /** Sends what a write of one key did to the other replicas. It is open from its creation on. */
+  /**
+   * Replicates the result of a single-key write. The write is tracked in {@link UnconfirmedKeys}
+   * from the creation of this object, which precedes the change of the row.
+   */
   private final class Applied<T extends @Nullable Object> implements Completion<RowWrite<T>> {
     private final WriteAdmission.Request request;
     private final @Nullable Lease lease;
@@ -316,7 +319,8 @@ public final class CoordinatedWrites {
   }
 
   /**
-   * A request that has only written back did nothing, even if that fails. So it can start again.
+   * Makes the failure of a write-back retryable. A request that has only written rows back has
+   * changed nothing that clients see, so it may start again.
    */
   private static <T extends @Nullable Object> Completion<T> withoutEffect(Completion<T> done) {
     return Completions.of(done::success, cause -> done.failure(unconfirmed()));
@@ -326,7 +330,10 @@ public final class CoordinatedWrites {
     return new LeaseEndedException(String.valueOf(ClusterException.unconfirmed().getMessage()));
   }
 
-  /** Ends a write that has failed here. A failed commit does not show which changes are lost. */
+  /**
+   * Ends a write that has failed on this node. A failed commit does not show which changes are
+   * lost, so after an I/O error the key counts as possibly written.
+   */
   private void abandon(UnconfirmedKeys.OpenWrite open, Throwable cause) {
     if (cause instanceof StoreException e && e.kind() == StoreException.Kind.IO) {
       open.mayHaveMade(local.nextHybridTime());
@@ -335,9 +342,9 @@ public final class CoordinatedWrites {
   }
 
   /**
-   * A completion that sends what a transaction did to the other replicas.
+   * Returns a completion that sends the changes of a transaction to the other replicas.
    *
-   * @param open of the keys that it may have read or changed
+   * @param open the tracked write of each key that the transaction may have read or changed
    */
   private <T extends @Nullable Object> Completion<AppliedTransaction<T>> replicating(
       WriteAdmission.Request request,
@@ -446,7 +453,7 @@ public final class CoordinatedWrites {
     read.forEach((key, version) -> awaitMajority(request, key, version, lease, all));
   }
 
-  /** Ends when a majority has a version that this node has made in this term. */
+  /** Completes when a majority has confirmed a version that this node wrote in the current term. */
   private void awaitMajority(
       WriteAdmission.Request request,
       Key key,
@@ -480,9 +487,9 @@ public final class CoordinatedWrites {
   }
 
   /**
-   * Notes which keys an exclusive transaction uses.
+   * Begins a tracked write for each key that an exclusive transaction uses.
    *
-   * @param open receives them
+   * @param open receives the tracked writes
    */
   private record UsedKeys(
       UnconfirmedKeys unconfirmed,
@@ -495,7 +502,7 @@ public final class CoordinatedWrites {
       open.computeIfAbsent(key, used -> unconfirmed.begin(used, lease));
     }
 
-    /** There are no hints for this. */
+    /** A flush cannot be stored as a hint, so every replica must be live. */
     @Override
     public void beforeFlush() {
       List<NodeId> replicas = state.replicas(0);

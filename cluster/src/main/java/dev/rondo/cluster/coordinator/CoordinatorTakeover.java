@@ -21,10 +21,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prepares a node to coordinate writes that another node coordinated before. It may have missed
- * some of them, so it first merges the copies of a majority of the replicas into its own. Under a
- * lease only replicas count that have granted this term: any other may still confirm a write of the
- * former leaseholder. Without a lease, {@link WeakTakeover} does that.
+ * Prepares a node to coordinate writes that another node coordinated before. The node may have
+ * missed some of those writes, so it first merges the copies of a majority of the replicas into its
+ * own. Under a lease, only the replicas that have granted this term count, because any other may
+ * still confirm a write of the former leaseholder. Without a lease, {@link WeakTakeover} does the
+ * merge.
  */
 public final class CoordinatorTakeover {
   /** Reads the stored entry of a key from the replicas. */
@@ -32,7 +33,10 @@ public final class CoordinatorTakeover {
     void read(Reads.Request request, Completion<@Nullable Entry> done);
   }
 
-  /** One round trip for each key would let a large transaction miss its deadline. */
+  /**
+   * How many keys are fetched concurrently. Fetching them one by one would make a large transaction
+   * miss its deadline.
+   */
   static final int KEYS_AT_ONCE = 128;
 
   private final ClusterState state;
@@ -60,7 +64,7 @@ public final class CoordinatorTakeover {
   /**
    * Runs a write once this node may coordinate it, usually at once.
    *
-   * @param lease of the slot; null without one
+   * @param lease the lease of the slot; null if there is none
    * @param done receives the failure if the copies cannot be read; the write does not run then
    */
   void run(
@@ -91,7 +95,10 @@ public final class CoordinatorTakeover {
         Completions.then(done, all -> write.run()));
   }
 
-  /** A version of this term was made after a majority had been read. */
+  /**
+   * Merges the copies of a majority into this node's row. A row of the current term needs no merge,
+   * because a majority was read before it was written.
+   */
   private void readFirst(
       WriteAdmission.Request request, Key key, RowVersion mine, Completion<Done> done) {
     int slot = key.slot();

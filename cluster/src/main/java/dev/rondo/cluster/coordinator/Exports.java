@@ -8,9 +8,9 @@ import dev.rondo.storage.Done;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the records of a scope's writes to the leaseholders of regions. */
+/** Exports the records of a scope's writes to the leaseholders of regions. */
 public interface Exports {
-  /** For a scope that has all replicas and all leases. */
+  /** Exports nothing; used by a scope that has all replicas and all leases. */
   Exports NONE =
       new Exports() {
         @Override
@@ -32,11 +32,11 @@ public interface Exports {
   }
 
   /**
-   * Writes on their way to the replicas of all regions. The lag of each region includes them until
-   * each of its replicas has them, or its leaseholder has imported them.
+   * Tracks writes in flight to the replicas of all regions. A region's lag includes these writes
+   * until all its replicas have them, or its leaseholder has imported them.
    */
   interface Watch {
-    /** Begins a further watch of the same age, while this one is open. */
+    /** Begins another watch with the same start time. This watch must still be open. */
     Watch another();
 
     /** Exports a record to the regions of the replicas that have not confirmed it. */

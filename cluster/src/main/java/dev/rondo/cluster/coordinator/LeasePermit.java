@@ -14,12 +14,12 @@ import dev.rondo.storage.version.RowVersion;
 /**
  * What a write may do while this node holds the lease of its slots.
  *
- * @param since the latest of their terms
+ * @param since the latest term among those slots, but at most the number of the lease
  */
 record LeasePermit(
     Leaseholder node, WriteAdmission.Request request, Lease lease, long since, boolean isLeased)
     implements WritePermit {
-  /** The parts of the node that this uses. */
+  /** The components of this node that a permit consults. */
   record Leaseholder(
       ClusterState state,
       Replica local,
@@ -41,11 +41,11 @@ record LeasePermit(
   }
 
   /**
-   * While the write waited, this node may have returned the lease. That does not matter in the
-   * phase SWITCH, which waits for the write and in which no node gets the lease.
+   * Whether this node may have returned the lease while the write waited. That does not matter in
+   * the phase SWITCH, which waits for the write and in which no node gets the lease.
    *
-   * <p>A leased request checks each key that it uses, so that key's slot is enough. A weak one
-   * checks only those that it writes, and work on all keys depends on all slots.
+   * <p>A leased request checks each key that it uses, so that key's slot is enough. A weak request
+   * checks only the keys that it writes, and work on all keys depends on all slots.
    */
   private boolean mayBeReturned(Key key) {
     long term =

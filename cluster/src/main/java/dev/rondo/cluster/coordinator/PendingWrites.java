@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class PendingWrites {
   private final Map<Long, AtomicInteger> byEpoch = new ConcurrentHashMap<>();
 
-  /** The count of the epoch in which the last write began; saves the look-up. */
+  /** Caches the counter of the epoch in which the last write began, to save a map lookup. */
   private volatile Count latest = new Count(-1, new AtomicInteger());
 
   private record Count(long epoch, AtomicInteger open) {}
@@ -25,7 +25,7 @@ final class PendingWrites {
       count.incrementAndGet();
     }
 
-    /** Begins a further write in the same epoch, while this one is open. */
+    /** Begins another write in the same epoch. This write must still be open. */
     PendingWrite another() {
       return new PendingWrite(count);
     }
@@ -38,7 +38,7 @@ final class PendingWrites {
   /**
    * Begins a write, which must read the ring only after this call.
    *
-   * @param epoch of the ring in use
+   * @param epoch the epoch of the ring in use
    */
   PendingWrite begin(long epoch) {
     Count count = latest;

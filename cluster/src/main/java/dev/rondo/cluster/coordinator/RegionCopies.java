@@ -17,7 +17,7 @@ import java.util.List;
 
 /**
  * Merges the copies of a majority in each region into this node's. The cluster's lease does not
- * cover LOCAL writes, so only then does its leaseholder have all that were acknowledged.
+ * cover LOCAL writes, so its leaseholder needs this merge to see all acknowledged writes.
  * Thread-safe.
  */
 public final class RegionCopies {
@@ -44,7 +44,10 @@ public final class RegionCopies {
         done);
   }
 
-  /** Asks all live replicas, so that one that hangs costs no second round trip over the WAN. */
+  /**
+   * Merges the copies of one key. All live replicas are asked, so that a replica that hangs does
+   * not cost a second round trip over the WAN.
+   */
   private void merge(Key key, long deadlineNanos, Completion<Done> done) {
     List<NodeId> replicas = state.replicas(key.slot());
     List<NodeId> asked = state.readers(replicas);

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * replica has a write that this node has undone because its disk failed. Thread-safe.
  */
 public final class Replication {
-  // What the groups use.
+  // Shared with the write groups.
   final ClusterState state;
   final Requests requests;
   final Timers timers;
@@ -58,7 +58,10 @@ public final class Replication {
   private final ReplicaAvailability availability;
   private final PendingWrites deliveries = new PendingWrites();
 
-  /** Of each event loop, which alone uses it; null if its iteration has no write yet. */
+  /**
+   * The outbox of each event loop, which only that loop uses. An element is null until the loop's
+   * current iteration has a write.
+   */
   private final @Nullable Outbox[] outboxes;
 
   /**
@@ -90,7 +93,7 @@ public final class Replication {
     this.outboxes = new Outbox[iterations.loops()];
   }
 
-  /** Sets where writes go besides their replicas. */
+  /** Sets the destination of the writes that are exported to the leaseholders of regions. */
   public void exportTo(Exports regions) {
     exports = regions;
   }
@@ -104,7 +107,9 @@ public final class Replication {
     return streams;
   }
 
-  /** What the other replicas receive of a write to this node's copy. */
+  /**
+   * Encodes a local write for the other replicas: as a delta if it has one, or as the whole entry.
+   */
   KeyedRow rowOf(Key key, Entry written, @Nullable EntryDelta delta) {
     if (delta == null) {
       return new KeyedRow(key, client.local().encoding().encode(written));
@@ -115,8 +120,9 @@ public final class Replication {
   }
 
   /**
-   * The record of a transaction for each placement of its rows. There are several only while slots
-   * that are kept together move apart, or if no frame takes all rows.
+   * Splits the changes of a transaction into one part for each placement of its rows. There are
+   * several parts only while slots that are kept together move apart, or if the rows do not fit in
+   * one frame.
    */
   List<AppliedWrite.Part> partsOf(AppliedTransaction<?> applied) {
     List<KeyedRow> rows = new ArrayList<>(applied.written().size());
@@ -145,7 +151,7 @@ public final class Replication {
   /**
    * Sends a write to the replicas of its keys, and answers it when it has reached its level.
    *
-   * @param failedCommits of the store, before the write was applied
+   * @param failedCommits the store's count of failed commits before the write was applied
    */
   void replicate(AppliedWrite<?> write, long failedCommits) {
     int loop = iterations.currentLoop();
@@ -179,10 +185,16 @@ public final class Replication {
     private final int loop;
     private final List<WriteGroup> groups = new ArrayList<>();
 
-    /** A write joins only the latest group of its placement, so a slot's records stay in order. */
+    /**
+     * The latest group of each placement. A write joins no earlier group, so that the records of a
+     * slot stay in order.
+     */
     private final Map<Placement, WriteGroup> latest = new HashMap<>();
 
-    /** Each sends one export, or fails it if the commit has failed. */
+    /**
+     * One completion for each pending export, which sends it after the commit, or fails it if the
+     * commit has failed.
+     */
     private final List<Completion<Done>> exported = new ArrayList<>(0);
 
     Outbox(int loop) {

@@ -22,13 +22,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a weak write of a leased one whose majority was lost while it was in flight. The next
- * leaseholder would replace the leased version, so fallback nodes cannot count for that. Writing
- * the same elements again gives them this node's own dots, which survive every merge.
+ * Turns a leased write into a weak write after its majority was lost in flight. Fallback nodes
+ * cannot count for the leased version, because the next leaseholder would replace it. Writing the
+ * same elements again gives them this node's own dots, which survive every merge.
  *
- * @param actor of the leased write
- * @param lease under which that was made
- * @param rows what it wrote
+ * @param actor the actor of the leased write
+ * @param lease the lease under which that write was applied
+ * @param rows the rows of that write
  */
 public record WeakRewrite(
     long actor,
@@ -38,7 +38,10 @@ public record WeakRewrite(
     Completion<Done> done)
     implements Transaction<Done> {
 
-  /** Empty if the write has deleted a key, because no element is left to be written. */
+  /**
+   * Creates the rewrite. The result is empty if the write has deleted a key, because no element is
+   * left to write again.
+   */
   static Optional<WeakRewrite> of(
       long actor,
       Lease lease,
@@ -60,7 +63,10 @@ public record WeakRewrite(
     return Done.DONE;
   }
 
-  /** Later writes of this node have built on the leased one; another leaseholder's have not. */
+  /**
+   * Returns the current entry, and throws if it is gone or a later leaseholder has written it.
+   * Later writes of this node are based on the leased write, but those of another node are not.
+   */
   private Entry requireOwn(@Nullable Entry current) {
     RowVersion version = Entry.versionOf(current);
     if (current == null || version.clock().counterOf(actor) > lease.lastTime()) {
@@ -86,7 +92,10 @@ public record WeakRewrite(
     return new Change<>(true, effect, Change.PUBLISHED);
   }
 
-  /** The total of a counter is written so that it resets no increment. */
+  /**
+   * Returns an effect that writes the whole entry again. A counter's total is written in a way that
+   * resets no increment.
+   */
   private static Change.Effect copyOf(Entry current) {
     if (!CounterWrite.mayHaveCounters(current)) {
       return Change.putCopy(true, current).effect();
@@ -99,7 +108,10 @@ public record WeakRewrite(
         total, current.expireAtMillis(), false, true, Increment.rewriting(total));
   }
 
-  /** A removal needs no edit: any weak write on top of it keeps it. */
+  /**
+   * Returns edits that write again those of the given elements that exist. A removed element needs
+   * no edit, because any later weak write keeps the removal.
+   */
   private static ElementEdits present(Collection<byte[]> keys, MapElements elements) {
     ElementEdits edits = new ElementEdits();
     for (byte[] key : keys) {

@@ -20,11 +20,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Brings this node's copies up to date for a write without a lease, if another node may have
- * coordinated them a moment ago. It merges those of a majority, or all that can be reached. For a
- * write at a LOCAL level it is a majority of this data centre.
+ * coordinated them a moment ago. It merges the copies of a majority, or of all reachable replicas.
+ * A write at a LOCAL level uses a majority in this data centre.
  */
 final class WeakTakeover {
-  /** Reading smaller entries as a whole costs little, and repairs the other copies, too. */
+  /**
+   * The size from which only the missing changes are fetched. Reading a smaller entry whole costs
+   * little, and also repairs the other copies.
+   */
   private static final long LARGE_BYTES = 16 << 10;
 
   private final ClusterState state;
@@ -43,7 +46,10 @@ final class WeakTakeover {
     this.reader = reader;
   }
 
-  /** As {@link CoordinatorTakeover#run}. */
+  /**
+   * Runs a write. If this node may lack earlier writes, it first merges the other copies of the
+   * keys.
+   */
   void run(WriteAdmission.Request request, Runnable write, Completion<?> done) {
     List<NodeId> replicas = state.replicasOfLevel(request.level(), state.replicas(request.slot()));
     if (!request.isForAny(slot -> mayMissWrites(slot, replicas))) {
@@ -66,9 +72,10 @@ final class WeakTakeover {
   }
 
   /**
-   * A majority of the replicas, or all that can be reached. A transaction over several keys asks
-   * all that can be reached: a former one may have arrived at a single replica, and with different
-   * majorities for the keys this node would get a part of it.
+   * Returns the level of the read: a majority, or all reachable replicas if they are fewer. A
+   * multi-key transaction always reads all reachable replicas. An earlier transaction may have
+   * reached only one replica, and reading different majorities for the keys could return a part of
+   * it.
    */
   private Level levelFor(WriteAdmission.Request request, List<NodeId> replicasOfLevel) {
     int majority = replicasOfLevel.size() / 2 + 1;
@@ -107,9 +114,9 @@ final class WeakTakeover {
   }
 
   /**
-   * The replicas whose versions are to be compared with this node's: with it a majority, or, if it
-   * may have missed writes, a majority without it. Fewer when not so many are live, and none if
-   * those are too few for the level.
+   * Returns the replicas whose versions are compared with this node's. They form a majority with
+   * this node, or without it if it may lack writes. The list is shorter if too few are live, and
+   * empty if the live replicas cannot meet the level.
    */
   private List<NodeId> others(WriteAdmission.Request request, Level level) {
     List<NodeId> replicas = state.replicas(request.slot());
@@ -123,8 +130,8 @@ final class WeakTakeover {
   }
 
   /**
-   * Merges the copies, unless another write of the key does so. It then compares versions again
-   * afterwards: ten writes need the contents only once.
+   * Merges the copies of a key, unless another write is already doing so. In that case this write
+   * waits and compares versions again, so that concurrent writes fetch the contents only once.
    */
   private void mergeOnce(
       WriteAdmission.Request request, Key key, Level level, Completion<Done> done) {

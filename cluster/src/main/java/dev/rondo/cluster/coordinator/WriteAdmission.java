@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
  * this node must hold the lease of the slot, if leases are used for it. Thread-safe.
  */
 public final class WriteAdmission {
-  /** The pause between checks whether a slot has left the phase SWITCH, or a lease has come. */
+  /**
+   * The pause between checks of whether a slot has left the phase SWITCH or a lease was granted.
+   */
   static final long HANDOVER_MILLIS = 5;
 
   private final ClusterState state;
@@ -50,27 +52,30 @@ public final class WriteAdmission {
     SLOPPY,
     /** Only replicas confirm the write. */
     STRICT,
-    /** As STRICT, and it is refused without the lease. */
+    /** Only replicas confirm the write, and it is refused without the lease. */
     LEASED,
-    /** As LEASED, and deferred for no replica: a client may scan the copies of any. */
+    /**
+     * A {@link #LEASED} write that is sent to all replicas at once, because a client may scan the
+     * copies of any of them.
+     */
     LEASED_PROMPTLY,
     /**
-     * As LEASED, for write intents and transaction records. No client sees them, so they are
-     * deferred at any load for the replicas that the majority does not need.
+     * A {@link #LEASED} write of write intents or transaction records. No client sees these, so
+     * they are deferred at any load for the replicas that the majority does not need.
      */
     LEASED_HIDDEN,
-    /** As LEASED, for the versions of another scope, which are not sent back there. */
+    /** A {@link #LEASED} write of versions from another scope, which are not exported again. */
     IMPORT,
-    /** It changes nothing, and needs the replicas that a read needs. */
+    /** The request changes nothing, and needs only the replicas that a read needs. */
     READ
   }
 
   /**
-   * One write.
+   * A write that asks for admission.
    *
-   * @param keys those that are named; none when it may use all
-   * @param slots of the keys, ascending; null if they have the same one. Several slots need a ring
-   *     that {@linkplain ClusterState#keepsTogether keeps them together}
+   * @param keys the keys that the write names; empty if it may use any key
+   * @param slots the slots of the keys, ascending; null if all keys have the same slot. Several
+   *     slots need a ring that {@linkplain ClusterState#keepsTogether keeps them together}
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Request(
@@ -89,52 +94,56 @@ public final class WriteAdmission {
       return new Request(List.of(), ALL_SLOTS, level, Mode.SLOPPY, deadlineNanos);
     }
 
-    /** The same with another deadline. */
+    /** Returns a copy of this request with another deadline. */
     Request until(long nanos) {
       return new Request(keys, slots, level, mode, nanos);
     }
 
-    /** The same in another mode. */
+    /** Returns a copy of this request with another mode. */
     public Request in(Mode other) {
       return new Request(keys, slots, level, other, deadlineNanos);
     }
 
-    /** The same for rows that were only written back, for which no fallback node counts. */
+    /**
+     * Returns the request for rows that were only written back. Fallback nodes do not count for it.
+     */
     Request asWriteBack() {
       return mode == Mode.LEASED_HIDDEN ? this : in(Mode.STRICT);
     }
 
-    /** A read of the same keys at one moment. */
+    /** Returns a request for an atomic read of the same keys. */
     public Request asRead(Level read) {
       return new Request(keys, slots, read, Mode.READ, deadlineNanos);
     }
 
-    /** One of the slots. */
+    /** Returns the lowest slot of the request. */
     int slot() {
       return slots == null ? keys.get(0).slot() : slots[0];
     }
 
-    /** Whether it needs a majority, and so the lease while one can be reached. */
+    /**
+     * Whether the request needs a majority, and therefore the lease while a majority is reachable.
+     */
     public boolean isLeased(ClusterState state) {
       return state.isLeased(level, state.replicas(slot()));
     }
 
     /**
-     * Whether it must see the LOCAL writes of all regions. The other modes are later steps of a
-     * request, whose first step has seen them.
+     * Whether the request must see the LOCAL writes of all regions. Modes other than SLOPPY and
+     * READ are later steps of a request whose first step has already seen those writes.
      */
     boolean readsRegions(ClusterState state) {
       return state.spansRegions(level) && (mode == Mode.SLOPPY || mode == Mode.READ);
     }
 
-    /** The highest of the slots' numbers. */
+    /** Returns the maximum of a function over the slots of the request. */
     long max(IntToLongFunction number) {
       return slots == null
           ? number.applyAsLong(slot())
           : Arrays.stream(slots).mapToLong(number).max().orElseThrow();
     }
 
-    /** Whether something is true for one of the slots. */
+    /** Whether a condition holds for any slot of the request. */
     boolean isForAny(IntPredicate condition) {
       if (slots == null) {
         return condition.test(slot());
@@ -152,7 +161,9 @@ public final class WriteAdmission {
   sealed interface Decision {
     record Run(@Nullable Lease lease) implements Decision {}
 
-    /** Not yet; the failure is for a request that has no more time. */
+    /**
+     * The write must wait and ask again. It ends with {@code failure} if its deadline comes first.
+     */
     record Wait(long millis, ClusterException failure) implements Decision {}
 
     record Refuse(ClusterException failure) implements Decision {}
@@ -286,11 +297,11 @@ public final class WriteAdmission {
     List<NodeId> replicas = state.replicas(slot);
     if (!state.hasMajority(replicas)
         && waitPolicy.isWorthWaiting(cutOff, replicas, request.deadlineNanos())) {
-      // perhaps this node is cut off, and the others serve without it
+      // this node may be partitioned from the others, which then serve without it
       return new Decision.Wait(WaitPolicy.RECHECK_MILLIS, cutOff);
     }
     // This node may be returning the lease, or the members have changed since the checks above.
-    // Only a weak write of one slot does without an overdue lease, which another node may hold.
+    // Only a weak write of one slot may run without an overdue lease, which another node may hold.
     if (leases.areUsed(slot)
         && (request.isLeased(state) || request.slots() != null || !leases.isOverdue(slot))) {
       return new Decision.Wait(

@@ -25,12 +25,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the records of some writes to their replicas, and answers the writes, as its {@link
- * WriteProgress} decides. The writes are of one iteration, and have the same replicas and level, so
- * a confirmation is counted once for all. At anything but a plain confirmation, each goes on as a
- * group of its own. Thread-safe once it has started.
+ * WriteProgress} decides. The writes belong to one event loop iteration, and have the same replicas
+ * and level, so a confirmation is counted once for all. On any answer other than a plain
+ * confirmation, the group splits into one group for each write. Thread-safe once it has started.
  */
 final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.Actions {
-  /** With less time left, a write cannot wait for a deferred record if its first replica fails. */
+  /**
+   * A write with less time left is sent to all replicas at once. It could not wait for a deferred
+   * record if its first replica failed.
+   */
   private static final long HURRIED_MILLIS = 100;
 
   private final Replication node;
@@ -39,7 +42,7 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
   private final PendingWrites.PendingWrite delivery;
   private final Exports.@Nullable Watch watch;
 
-  /** The only write wherever something went wrong. */
+  /** The first write. Failure handling uses only this one, because a group is split before that. */
   private final AppliedWrite<?> first;
 
   // Filled by one thread, before the start.
@@ -49,13 +52,15 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
   @GuardedBy("this")
   private final WriteProgress progress;
 
-  /** The groups that have taken over, one for each write. */
+  /** The single-write groups that replace this one after a split; empty until then. */
   @GuardedBy("this")
   private List<WriteGroup> successors = List.of();
 
   /**
-   * @param epoch of the ring with the placement
-   * @param delivery ends when each replica has the versions, or hints are kept for it
+   * Creates a group with its first write.
+   *
+   * @param epoch the epoch of the ring from which the placement was taken
+   * @param delivery ends when each replica has the versions, or hints are stored for it
    */
   WriteGroup(
       Replication node,
@@ -93,9 +98,9 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
   }
 
   /**
-   * Starts; this node has made the versions, and has committed them.
+   * Starts replication, after this node has committed the versions.
    *
-   * @param shipments receives what has to be sent to the live replicas
+   * @param shipments receives the records to send to the live replicas
    */
   void start(List<Shipment> shipments) {
     List<NodeId> live = liveTargets();
@@ -114,7 +119,7 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
     return progress.targets();
   }
 
-  /** Makes no list in the usual case. */
+  /** Returns the live targets, without allocating a list in the usual case that all are live. */
   private List<NodeId> liveTargets() {
     List<NodeId> targets = targets();
     for (NodeId target : targets) {
@@ -126,9 +131,9 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
   }
 
   /**
-   * Whether any majority will do, and nothing else needs the other replicas soon. A slot is brought
-   * up to date by comparing its copies, and weaker levels have no second copy until a record has
-   * left.
+   * Whether records may be deferred for the replicas that a majority does not need. A slot that is
+   * not up to date needs all copies soon, because it becomes up to date by comparing them. A write
+   * at a weaker level has no second copy until its record is sent.
    */
   private boolean needsOnlyMajority() {
     for (AppliedWrite<?> write : writes) {
@@ -141,7 +146,7 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
         && requirement.total() == placement.replicas().size() / 2 + 1;
   }
 
-  /** Ends instead of starting, because this node could not commit the versions. */
+  /** Fails all writes without sending them, because this node could not commit the versions. */
   void giveUp() {
     endDelivery();
     writes.forEach(AppliedWrite::giveUp);
@@ -254,7 +259,9 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
     return records.deadlineNanos() - node.timers.deadlineIn(millis) > 0;
   }
 
-  /** With several slots, the oldest of their leases. */
+  /**
+   * Returns the number of the renewed lease, or of the oldest one if the write has several slots.
+   */
   @Override
   public OptionalLong renewedLease() {
     Lease made = first.lease();
@@ -280,7 +287,7 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
     node.client.write(to, first.part().record(), result -> answered(target, result));
   }
 
-  /** A fallback node has no copy, so it needs whole entries. */
+  /** Sends whole entries, because a fallback node has no copy to which it could apply a delta. */
   @Override
   public void sendToFallback(NodeId fallback, NodeId replica) {
     node.fallbackWrites.increment();
@@ -310,9 +317,9 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
   }
 
   /**
-   * Returns false if a hint was dropped; anti-entropy then repairs the replica. A node that is no
-   * replica needs the whole entry for a hint, and does not have a large collection that it has
-   * copied.
+   * Stores a hint for each row, and returns false if one was dropped; anti-entropy then repairs the
+   * replica. If this node is not a replica, a hint needs the whole entry, which this node does not
+   * have for a large collection that it has copied.
    */
   private boolean keepHints(NodeId target) {
     boolean isHere = placement.contains(node.state.self());

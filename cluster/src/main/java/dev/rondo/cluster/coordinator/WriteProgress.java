@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * writes share one object only as long as all nodes are live and simply confirm.
  *
  * <p>For an unreachable replica, a fallback node of its data centre takes the write with a hint; if
- * there is none, this node keeps the hint. So every replica receives the write in the end.
+ * there is none, this node keeps the hint. So every replica receives the write eventually.
  *
  * <p>The answer of a fallback node counts only when too few replicas are live, because a later
  * quorum might not include that node. A lease shows that a majority could be reached a moment ago,
@@ -29,10 +29,13 @@ final class WriteProgress extends StateMachine<WriteProgress.Actions> {
   /** The pause before a replica that refused a valid lease, or was suspected, is asked again. */
   static final long PAUSE_MILLIS = 20;
 
-  /** So long before its deadline a write under a lease lets fallback nodes count. */
+  /**
+   * A leased write waits for suspected replicas until this long before its deadline. Then fallback
+   * nodes count.
+   */
   private static final long FALLBACK_MILLIS = 500;
 
-  /** What the clients know. Delivery goes on after they have their answers. */
+  /** The outcome of the writes for their clients. Delivery continues after the clients' replies. */
   enum Phase {
     WAITING,
     ACKNOWLEDGED,
@@ -43,29 +46,36 @@ final class WriteProgress extends StateMachine<WriteProgress.Actions> {
   /** The state of another node that must receive the writes. */
   enum Copy {
     SENT,
-    /** It has refused the lease. After a pause it is asked under the renewed one. */
+    /**
+     * The node has refused the lease. After a pause, the write is resent under the renewed lease.
+     */
     REFUSING,
-    /** It did not answer. After a pause it is asked again, if it is live and still needed. */
+    /**
+     * The node did not answer. After a pause, the write is resent if the node is live and needed.
+     */
     AWAITED,
     CONFIRMED,
-    /** It has refused the lease permanently. */
+    /** The node has refused the lease permanently. */
     REFUSED,
-    /** It is left to a fallback node or a hint. */
+    /** A fallback node or a hint is responsible for delivering the write to the node. */
     HANDED_OFF
   }
 
-  /** What is known of the writes at this moment. Most are asked only of a single write. */
+  /** The current facts about the writes. Most methods are called only for a group of one write. */
   interface Facts {
     int writes();
 
-    /** Whether this node, as a replica, has granted a slot of a leased write to another since. */
+    /**
+     * Whether this node, as a replica, has granted a slot of a leased write to another node since
+     * the write was applied.
+     */
     boolean hasGrantedAway(int write);
 
     int slot();
 
     boolean hasLease();
 
-    /** Whether it has a ballot. */
+    /** Whether the write has a ballot. */
     boolean isLeased();
 
     long leaseNumber();
@@ -76,21 +86,21 @@ final class WriteProgress extends StateMachine<WriteProgress.Actions> {
 
     boolean hasMillisLeft(long millis);
 
-    /** The number of the present lease; empty unless this node has held it all the time. */
+    /** The number of the current lease; empty unless this node has held it without interruption. */
     OptionalLong renewedLease();
   }
 
   interface Actions {
-    /** Leads to {@link #answered}. */
+    /** Sends the write to a node. The result arrives at {@link #answered}. */
     void send(NodeId node, long leaseNumber);
 
-    /** Leads to {@link #fallbackAnswered}. */
+    /** Sends the write to a fallback node. The result arrives at {@link #fallbackAnswered}. */
     void sendToFallback(NodeId fallback, NodeId replica);
 
-    /** Leads to {@link #hinted}. */
+    /** Stores a hint for a node. The result arrives at {@link #hinted}. */
     void keepHint(NodeId node);
 
-    /** Leads to {@link #pauseEnded}. */
+    /** Starts a pause for a node, and calls {@link #pauseEnded} after it. */
     void pause(NodeId node);
 
     /** Notifies the readers that wait for the writes. */
@@ -103,12 +113,12 @@ final class WriteProgress extends StateMachine<WriteProgress.Actions> {
      */
     void acknowledge(List<Integer> superseded);
 
-    /** See {@link WeakRewrite}. */
+    /** Writes the elements again as a weak write; see {@link WeakRewrite}. */
     void rewrite();
 
     void fail(String reason);
 
-    /** Each node has the versions, or a hint is kept for it. The last event has come. */
+    /** Reports that each node has the versions or a hint is stored for it. No event follows. */
     void delivered();
   }
 
@@ -134,12 +144,12 @@ final class WriteProgress extends StateMachine<WriteProgress.Actions> {
 
   private boolean isClosed;
 
-  // These lists are replaced, because they nearly always stay empty.
+  // These lists are immutable and replaced on a change, because they nearly always stay empty.
 
-  /** The nodes that were asked and are no replicas. */
+  /** The nodes other than replicas to which the write was sent. */
   private List<NodeId> asked = List.of();
 
-  /** The replicas for which a fallback node has the write, and does not count yet. */
+  /** The replicas whose fallback node has the write but does not count for the quorum yet. */
   private List<NodeId> kept = List.of();
 
   private List<Integer> superseded = List.of();
@@ -155,7 +165,10 @@ final class WriteProgress extends StateMachine<WriteProgress.Actions> {
     this.quorum = new Quorum(requirement);
   }
 
-  /** Goes on for one write of a group, which has had only plain confirmations. */
+  /**
+   * Copies the state of a group that is being split, for one of its writes. The group has received
+   * only plain confirmations.
+   */
   void continueFrom(WriteProgress group, int write) {
     System.arraycopy(group.copies, 0, copies, 0, copies.length);
     System.arraycopy(group.counted, 0, counted, 0, counted.length);
@@ -180,9 +193,9 @@ final class WriteProgress extends StateMachine<WriteProgress.Actions> {
   }
 
   /**
-   * This node has committed the versions.
+   * Begins replication, after this node has committed the versions.
    *
-   * @param live the targets to which the driver sends them
+   * @param live the targets to which the driver sends the versions
    */
   void started(List<NodeId> live) {
     if (placement.contains(state.self())) { // the slot may have moved during a pause
@@ -264,7 +277,8 @@ final class WriteProgress extends StateMachine<WriteProgress.Actions> {
   }
 
   /**
-   * Waits for a node that is still needed: a busy machine is suspected more often than it fails.
+   * Waits or resends if the quorum still needs a node that did not answer, and otherwise gives up
+   * on it. Waiting pays, because a busy machine is suspected more often than it fails.
    */
   private void awaitReturn(NodeId node) {
     if (isLeftOut(node)) {
@@ -282,13 +296,15 @@ final class WriteProgress extends StateMachine<WriteProgress.Actions> {
     }
   }
 
-  /** Whether the slot stays where it was, and the node was to get it by a cancelled plan. */
+  /** Whether the node was a target only because of a ring change that has since been cancelled. */
   private boolean isLeftOut(NodeId node) {
     Placement now = state.placement(facts.slot());
     return !now.contains(node) && now.replicas().equals(placement.replicas());
   }
 
-  /** Has a fallback node keep the write for a node; keeps a hint here if there is none. */
+  /**
+   * Sends the write to a fallback node in place of a node, or stores a hint here if there is none.
+   */
   private void handOff(NodeId node) {
     openHandOffs++;
     NodeId fallback = mayUseFallback(node) ? nextFallback(node) : null;
@@ -301,8 +317,9 @@ final class WriteProgress extends StateMachine<WriteProgress.Actions> {
   }
 
   /**
-   * For a delta, a fallback node would need the whole collection with each write. A hint here loses
-   * nothing as long as enough replicas are live.
+   * Whether a fallback node may take the write. A delta avoids fallback nodes while enough replicas
+   * are live: a fallback node would need the whole collection with each write, and a local hint
+   * then loses nothing.
    */
   private boolean mayUseFallback(NodeId node) {
     return phase == Phase.WAITING
@@ -325,7 +342,10 @@ final class WriteProgress extends StateMachine<WriteProgress.Actions> {
     return null;
   }
 
-  /** Draws the conclusions; the last step of each event. */
+  /**
+   * Checks whether the writes can be answered and whether delivery is complete. Every event ends
+   * with this call.
+   */
   private void decide() {
     boolean isIdle = isIdle();
     boolean hasMajority = written > placement.replicas().size() / 2;
@@ -342,7 +362,7 @@ final class WriteProgress extends StateMachine<WriteProgress.Actions> {
     if (decides) {
       conclude(usesFallbacks && !hasMajority);
     }
-    // without a majority, the new leaseholder may have gone on without the write
+    // without a majority, the new leaseholder may have continued without the write
     if (isIdle && hasMajority && phase == Phase.ACKNOWLEDGED && superseded.isEmpty()) {
       handOffRefused();
     }
@@ -420,7 +440,9 @@ final class WriteProgress extends StateMachine<WriteProgress.Actions> {
     return possible.isReached();
   }
 
-  /** A node counts once, whether for itself, by a hint or by its fallback node. */
+  /**
+   * Counts a node for the quorum at most once, whether by its own copy, a hint or a fallback node.
+   */
   private void count(NodeId node) {
     int index = targets.indexOf(node) + 1; // 0 for this node
     if (!counted[index]) {

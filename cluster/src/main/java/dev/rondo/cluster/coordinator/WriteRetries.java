@@ -34,7 +34,10 @@ import org.jspecify.annotations.Nullable;
  * wait for those that do. Thread-safe.
  */
 public final class WriteRetries {
-  /** An attempt that waits longer for its turn ends, because a ring change may wait for it. */
+  /**
+   * An attempt that waits longer than this for the client's earlier writes is ended and started
+   * again later, because a ring change may be waiting for it.
+   */
   private static final long MAX_TURN_MILLIS = 100;
 
   /** One attempt of a write that has been admitted. */
@@ -42,8 +45,8 @@ public final class WriteRetries {
     /**
      * Applies and replicates the write.
      *
-     * @param request with the deadline of this attempt
-     * @param lease of the slot; null without one
+     * @param request the request, with the deadline of this attempt
+     * @param lease the lease of the slot; null if there is none
      */
     void run(Request request, @Nullable Lease lease, Completion<T> done);
   }
@@ -88,16 +91,22 @@ public final class WriteRetries {
     private final WriteOrder.@Nullable Turn turn;
     private final Attempt<T> attempt;
 
-    /** The first deadline. A write that has waited for others gets a new one to replicate. */
+    /**
+     * The original deadline, which limits the waiting for write intents and key locks. After such a
+     * wait, the request gets a new deadline for replication.
+     */
     private final long waitUntilNanos;
 
     private Request request;
     private Completion<T> done;
 
-    /** Once is enough, because later LOCAL writes are concurrent with it. */
+    /**
+     * Whether the regions' copies were merged. One merge is enough, because later LOCAL writes are
+     * concurrent with this write.
+     */
     private boolean hasReadRegions;
 
-    /** Of the present attempt. */
+    /** Counts the current attempt as in flight; null before the first attempt. */
     private PendingWrites.@Nullable PendingWrite inFlight;
 
     Write(Request request, WriteOrder.@Nullable Turn turn, Completion<T> done, Attempt<T> attempt) {
@@ -219,7 +228,9 @@ public final class WriteRetries {
     }
 
     /**
-     * @param then receives the result from here on
+     * Starts the write again with a new deadline.
+     *
+     * @param then replaces the completion that receives the result
      */
     private void restart(Completion<T> then) {
       done = then;

@@ -33,9 +33,9 @@ public final class Quorum {
   /**
    * Counts an answer.
    *
-   * @param replica the replica that answered, or for which another node did
-   * @param dataCentre of the node that answered
-   * @return whether the answer was missing
+   * @param replica the replica that answered, or for which another node answered
+   * @param dataCentre the data centre of the node that answered
+   * @return whether the answer was still needed
    */
   public boolean answered(NodeId replica, String dataCentre) {
     boolean wasMissing = false;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks whether enough nodes can be asked before a request begins: nodes that are live and do not
- * have too many open requests.
+ * have too many requests in flight.
  */
 public final class ReplicaAvailability {
   private final ClusterState state;
@@ -43,20 +43,24 @@ public final class ReplicaAvailability {
   }
 
   /**
-   * Removes from {@code live} the nodes with too many open requests.
+   * Checks that enough replicas can be read, and removes from {@code live} the nodes with too many
+   * requests in flight.
    *
    * @param level the requested level, for the error message
    * @param requirement what the level needs
    * @param all all replicas
-   * @param live those of them to read from; changed
-   * @return why they are too few; null when they are enough
+   * @param live the replicas to read from; modified by this method
+   * @return the failure if the replicas are too few; null if they are enough
    */
   public @Nullable ClusterException readers(
       Level level, Requirement requirement, List<NodeId> all, List<NodeId> live) {
     return enough(level, requirement, "read", all, live);
   }
 
-  /** Why a level is refused whichever nodes can be reached; null if it is not. */
+  /**
+   * Returns the failure of a level that is refused regardless of which nodes are reachable;
+   * otherwise null.
+   */
   public @Nullable ClusterException refusal(Level level) {
     return level.isSerial() && state.isProvisional()
         ? ClusterException.unavailable(
@@ -64,14 +68,16 @@ public final class ReplicaAvailability {
         : null;
   }
 
-  /** Why some replicas are too few for a read; null when they are enough. */
+  /** Returns the failure of a read if too few of the replicas are available; otherwise null. */
   public @Nullable ClusterException readers(Level level, List<NodeId> all) {
     return areAllReady(level, all)
         ? null
         : readers(level, requirement(level, all), all, state.live(all));
   }
 
-  /** Why a write of a slot cannot begin; null when it can. Changes nothing. */
+  /**
+   * Returns the failure of a write that cannot begin in a slot; null if it can. Changes nothing.
+   */
   public @Nullable ClusterException writers(int slot, Level level) {
     Placement placement = state.placement(slot);
     if (placement.others().isEmpty() && areAllReady(level, placement.replicas())) {
@@ -91,7 +97,9 @@ public final class ReplicaAvailability {
     return enough(level, requirement(level, others), "write", others, state.live(others));
   }
 
-  /** The usual case, in which nothing has to be counted. */
+  /**
+   * The fast path: whether all replicas are live and have room, so that nothing has to be counted.
+   */
   private boolean areAllReady(Level level, List<NodeId> replicas) {
     boolean areReady =
         (!level.isLocal() || state.region() != 0)

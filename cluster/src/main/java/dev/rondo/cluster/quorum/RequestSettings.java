@@ -7,11 +7,11 @@ import dev.rondo.cluster.peer.InFlightLimits;
  *
  * @param requestTimeoutMillis how long a client's request may take
  * @param sloppy whether a fallback node may take a write for a replica that is down
- * @param hedgePercent how many of a hundred reads may ask one more replica because one is slow
- * @param retryPercent how many of a hundred reads may be repeated because one failed
- * @param inFlight the limits of open requests to other nodes
- * @param busyWrites from so many writes of several clients in a tenth of a second on, replicas that
- *     no reply waits for get larger batches
+ * @param hedgePercent the percentage of reads that may ask another replica because one is slow
+ * @param retryPercent the percentage of reads that may be retried because a replica failed
+ * @param inFlight the limits on requests in flight to other nodes
+ * @param busyWrites how many writes of concurrent clients within 100 ms make a node busy. On a busy
+ *     node, replicas that no reply waits for get larger batches
  */
 public record RequestSettings(
     long requestTimeoutMillis,
@@ -21,10 +21,9 @@ public record RequestSettings(
     InFlightLimits inFlight,
     int busyWrites) {
 
-  /** The value in service, for which there is no setting. */
+  /** The value of {@code busyWrites} in production. No setting changes it. */
   public static final int BUSY_WRITES = 15;
 
-  /** The default. */
   public static final RequestSettings DEFAULT =
       new RequestSettings(2000, true, 5, 20, InFlightLimits.DEFAULT, BUSY_WRITES);
 

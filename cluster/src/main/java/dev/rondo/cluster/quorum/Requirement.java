@@ -19,9 +19,11 @@ public record Requirement(List<Part> parts) {
   static final String ANYWHERE = "*";
 
   /**
+   * A number of answers that must come from one data centre, or from any.
+   *
    * @param dataCentre where the answers must come from, or {@link #ANYWHERE}
-   * @param answers how many are needed
-   * @param replicas for which replicas; empty for any
+   * @param answers how many answers are needed
+   * @param replicas the replicas whose answers count; empty for any
    */
   record Part(String dataCentre, int answers, List<NodeId> replicas) {
     Part(String dataCentre, int answers) {

@@ -33,12 +33,18 @@ public final class WaitPolicy {
     return timers.deadlineIn(timeoutMillis);
   }
 
-  /** When a request with a {@link #deadline} began, as in {@link Timers#monotonicMillis}. */
+  /**
+   * Returns when a request with this {@link #deadline} began, on the clock of {@link
+   * Timers#monotonicMillis}.
+   */
   public long startMillis(long deadlineNanos) {
     return TimeUnit.NANOSECONDS.toMillis(deadlineNanos) - timeoutMillis;
   }
 
-  /** The deadline of a request that is not to wait for replicas, because an earlier one has. */
+  /**
+   * Returns the deadline of a request that must not wait for replicas, because an earlier request
+   * has already done so.
+   */
   public long deadlineAfterWaiting() {
     return timers.deadlineIn(leftMillis());
   }

@@ -48,12 +48,14 @@ public final class CopyCount {
   private boolean finished;
 
   /**
+   * Creates a count.
+   *
    * @param replicasOfLevel the replicas that the level of the write concerns, the coordinator first
    * @param writeCopies how many of them had the write when it was answered: W
    * @param version the version to look for; null for the newest one
-   * @param wanted once so many replicas have it, the others are not waited for
-   * @param isExpired whether the entry may have expired on some nodes: a missing entry counts as
-   *     well then
+   * @param wanted the count ends as soon as this many replicas have the version
+   * @param isExpired whether an entry has expired. If every answer is missing or expired, all
+   *     answers count
    */
   public CopyCount(
       ClusterState state,
@@ -100,7 +102,7 @@ public final class CopyCount {
     finish(wanted);
   }
 
-  /** Ends the count, once, if it has reached a number. */
+  /** Reports the count if it is at least {@code least} and has not been reported yet. */
   private void finish(int least) {
     Copies copies;
     synchronized (this) {

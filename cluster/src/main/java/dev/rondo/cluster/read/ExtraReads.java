@@ -4,10 +4,10 @@ import dev.rondo.cluster.peer.RetryBudget;
 import dev.rondo.cluster.quorum.RequestSettings;
 
 /**
- * How many reads may ask more replicas than they need.
+ * The budgets for reads that ask more replicas than they need.
  *
- * @param hedges because a reply takes long
- * @param retries because a replica failed
+ * @param hedges the budget for requests that are sent because a reply is slow
+ * @param retries the budget for requests that are sent because a replica failed
  */
 record ExtraReads(RetryBudget hedges, RetryBudget retries) {
   private static final int HEDGE_BURST = 50;

@@ -19,9 +19,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the read of a large collection on which the replicas disagree, without moving all of it.
- * This node, a replica, fetches what it misses, takes a snapshot, and returns that once the others
- * that were asked have it, too. So later writes do not disturb it.
+ * Finishes the read of a large collection on which the replicas disagree, without transferring all
+ * of it. This node, a replica, fetches what it lacks, takes a snapshot, and returns the snapshot
+ * once the other replicas that answered have it too. Later writes therefore do not disturb the
+ * read.
  */
 final class LargeRead {
   private final ReplicaClient client;

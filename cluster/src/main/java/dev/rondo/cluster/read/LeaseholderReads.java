@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
  * no row. Any other row is written back first. At a write intent the read waits. Thread-safe.
  */
 public final class LeaseholderReads {
-  /** How often a read starts again because its key keeps changing. */
+  /** How often a read may restart because its key keeps changing. */
   private static final int MAX_RETRIES = 16;
 
   /** Waits for the lease, reads a majority if necessary, and writes the row back. */
   public interface WriteBack {
     /**
-     * Starts.
+     * Starts the write-back of a key.
      *
      * @param done receives whether the key has a row
      */
@@ -72,7 +72,7 @@ public final class LeaseholderReads {
     new Read(request, done).start();
   }
 
-  /** As {@link #read}, but waits for a lease that is about to come. */
+  /** Reads a key like {@link #read}, but first waits for a lease that is about to be granted. */
   void awaitAndRead(Reads.Request request, Completion<@Nullable Entry> done) {
     new Read(request, done).writeBack();
   }
@@ -84,8 +84,7 @@ public final class LeaseholderReads {
     for (int i = 0; i < stored.length; i++) {
       Key key = keys.get(i);
       terms[i] = leases.term(key.slot());
-      // a write that is open may have begun before the reader locked the key, so it must not be
-      // missed
+      // a write in flight may have begun before the reader locked the key, so it must not be missed
       boolean isQuiet = mayAnswer.test(key.slot()) && !unconfirmed.isListed(key);
       stored[i] = isQuiet ? local.store().readInMemory(key) : null;
     }
@@ -143,7 +142,7 @@ public final class LeaseholderReads {
     /** The term in which the key has passed {@link #writeBack}; 0 for none. */
     private long checkedTerm;
 
-    /** The first write intent that it met on a version of {@link #term}; null for none. */
+    /** The first write intent that this read met on a version of {@link #term}; null for none. */
     private @Nullable WriteIntent firstIntent;
 
     Read(Reads.Request request, Completion<@Nullable Entry> done) {
@@ -187,7 +186,7 @@ public final class LeaseholderReads {
       }
       firstIntent =
           firstIntent == null && isOfTerm(stored) ? state.intentOf(stored.version()) : firstIntent;
-      retries--; // the deadline ends this
+      retries--; // the deadline bounds these retries
       intents.await(
           WriteIntentException.at(request.key(), stored.version(), state::decides),
           request.deadlineNanos(),
@@ -195,8 +194,9 @@ public final class LeaseholderReads {
     }
 
     /**
-     * A second write intent was set during this read, so the version under it was the latest then.
-     * Without this, a read of a busy key could meet one intent after the other.
+     * Whether the row's write intent was set after this read began. The version under the intent
+     * was then the latest at some moment of the read, and may be returned. Without this rule, a
+     * read of a busy key could wait for one intent after another.
      */
     private boolean hasIntentSinceStart(Entry stored) {
       return firstIntent != null
@@ -242,7 +242,10 @@ public final class LeaseholderReads {
       }
     }
 
-    /** In a later term, the row or the write that confirms it may be another leaseholder's. */
+    /**
+     * Returns the entry, or restarts the read if the term has changed. In a later term, the row or
+     * the write that confirms it may be another leaseholder's.
+     */
     @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
     private void succeed(@Nullable Entry stored) {
       if (leases.term(request.slot()) == term) {

@@ -11,7 +11,10 @@ import dev.rondo.cluster.replica.Replica;
  * keeps that from taking effect after the reply. Most misses need none, so that they stay cheap.
  */
 public final class MissingRows {
-  /** Clients check the outcome of a failed write soon after the failover that it preceded. */
+  /**
+   * How long after the start of a term missing rows may need tombstones. Clients check the outcome
+   * of a failed write soon after the failover.
+   */
   private static final long FAILOVER_MILLIS = 60_000;
 
   private final ClusterState state;

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads a key from R replicas, as its {@link ReadProgress} decides. Thread-safe. */
 final class ReadOperation implements ReadProgress.Facts, ReadProgress.Actions {
-  /** The end of the operation. */
+  /** Receives the outcome of the operation. */
   interface Ended extends Completion<@Nullable Entry> {
-    /** Whether it may be retried with {@link #again}. */
+    /** Whether the operation may be retried with {@link #again}. */
     boolean mayRetry();
 
     /** Retries the operation soon. */
@@ -44,7 +44,8 @@ final class ReadOperation implements ReadProgress.Facts, ReadProgress.Actions {
   private final Ended done;
 
   /**
-   * Guarded by this. Its events are lambdas that {@link #on} runs, which Error Prone cannot check.
+   * The state machine, guarded by this. Its events are lambdas that {@link #on} runs, which Error
+   * Prone cannot check.
    */
   private final ReadProgress progress;
 
@@ -84,7 +85,10 @@ final class ReadOperation implements ReadProgress.Facts, ReadProgress.Actions {
     actions.accept(this);
   }
 
-  /** The end of a step, with the event for its success. */
+  /**
+   * Returns the completion of a step, which raises {@code event} on success and reports a failed
+   * step otherwise.
+   */
   private <T extends @Nullable Object> Completion<T> step(Consumer<T> event) {
     return Completions.of(
         value -> on(() -> event.accept(value)),

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides the steps of a {@link ReadOperation}. One replica is asked for the contents, the others
  * for versions. If they agree, that is the result. Otherwise the newer contents are fetched and
- * merged, and the replicas that miss something receive the merged entry before the client gets the
+ * merged, and the replicas that are stale receive the merged entry before the client gets the
  * reply. So the next quorum read never returns an older value (Dynamo paper, section 4.5; read
- * repair). The {@link TermCheck} has the last word on each result.
+ * repair). The {@link TermCheck} must allow each result.
  *
  * <p>A large collection of this node is not held in memory while others are asked. Its version is
  * compared, and if all agree it is read again, and returned if it has not changed. While it is
@@ -47,7 +47,7 @@ final class ReadProgress extends StateMachine<ReadProgress.Actions> {
   }
 
   interface Facts {
-    /** As {@link TermCheck#allows}. */
+    /** Whether the version may be the result; see {@link TermCheck#allows}. */
     boolean allows(@Nullable Entry version);
 
     /** Whether a loaded entry is exchanged in ranges. */
@@ -56,21 +56,29 @@ final class ReadProgress extends StateMachine<ReadProgress.Actions> {
     boolean mayRetry();
   }
 
-  /** The four steps lead to {@link #stepFailed} if they fail. */
+  /**
+   * What the driver does. The four steps (fetch, repair, readHere and readLarge) call {@link
+   * #stepFailed} if they fail.
+   */
   interface Actions {
-    /** Leads to {@link #answered} or {@link #failed}, and perhaps first to {@link #askAnother}. */
+    /**
+     * Asks a replica. The outcome arrives at {@link #answered} or {@link #failed}, and a slow reply
+     * first causes {@link #askAnother}.
+     */
     void ask(NodeId node, ReadKind kind);
 
-    /** A step that leads to {@link #fetched} for each node, then to {@link #resolve}. */
+    /** Fetches contents. Calls {@link #fetched} for each node, and then {@link #resolve}. */
     void fetch(List<NodeId> nodes, ReadKind kind);
 
-    /** A step that leads to {@link #succeed} once the term check has confirmed the entry. */
+    /**
+     * Repairs stale replicas. Calls {@link #succeed} once the term check has confirmed the entry.
+     */
     void repair(List<NodeId> stale, Entry merged);
 
-    /** A step that leads to {@link #foundHere}. */
+    /** Reads this node's copy again, and passes it to {@link #foundHere}. */
     void readHere();
 
-    /** A step that leads to {@link #succeed}; see {@link LargeRead}. */
+    /** Runs a {@link LargeRead}, and passes its result to {@link #succeed}. */
     void readLarge(Map<NodeId, RowVersion> others);
 
     /** See {@link LateAnswers}. */
@@ -162,9 +170,9 @@ final class ReadProgress extends StateMachine<ReadProgress.Actions> {
   }
 
   /**
-   * A replica is slow.
+   * Asks a spare replica because another is slow or has failed.
    *
-   * @param budget takes one request from the budget for such cases, if it has any
+   * @param budget takes one request from the budget, and returns false if the budget is used up
    */
   void askAnother(ReadKind kind, BooleanSupplier budget) {
     if (phase == Phase.ASKING && !spares.isEmpty() && budget.getAsBoolean()) {
@@ -233,7 +241,7 @@ final class ReadProgress extends StateMachine<ReadProgress.Actions> {
     }
   }
 
-  /** The result is the version that has seen all others. */
+  /** Chooses the version that covers all others as the result, and retries if there is none. */
   private void takeOffer() {
     Entry offer =
         answers.values().stream()
@@ -263,7 +271,9 @@ final class ReadProgress extends StateMachine<ReadProgress.Actions> {
     }
   }
 
-  /** Fetches the contents of newer versions; with all of them, repairs the stale replicas. */
+  /**
+   * Fetches the contents of newer versions. Once it has them all, it repairs the stale replicas.
+   */
   private void reconcile() {
     Entry merged = mergeOfLoaded();
     List<NodeId> unread =

@@ -38,7 +38,10 @@ import org.jspecify.annotations.Nullable;
 public final class Reads {
   private static final int ATTEMPTS = 3;
 
-  /** After 1, 2, 4, ... 64 milliseconds. */
+  /**
+   * Limits the retries while a large collection is being written. They follow after 1, 2, 4, ... 64
+   * ms.
+   */
   private static final int MAX_RETRIES = 7;
 
   private final ClusterState state;
@@ -79,7 +82,7 @@ public final class Reads {
    * One read.
    *
    * @param needsElements whether the contents are needed, or only the version
-   * @param needsLarge whether that holds for a large collection, too
+   * @param needsLarge whether the contents are needed even for a large collection
    * @param returnsIntent whether the leaseholder returns a version with a write intent at once,
    *     even an unconfirmed one
    */
@@ -110,7 +113,8 @@ public final class Reads {
     }
 
     /**
-     * Whether no failed write may take effect after it, so that only the leaseholder can answer.
+     * Whether the result must be final: no failed write may take effect after it. Only the
+     * leaseholder can answer such a read.
      */
     boolean isFinal() {
       return level.isSerial();
@@ -128,8 +132,8 @@ public final class Reads {
   }
 
   /**
-   * Reads those of some keys that this node can answer at once as their leaseholder, with their
-   * contents. The caller closes the rows.
+   * Reads, with their contents, the keys that this node can answer immediately as their
+   * leaseholder. The caller closes the rows.
    *
    * @return a row for each key; null for one that needs a {@link #read}
    */
@@ -148,7 +152,7 @@ public final class Reads {
   }
 
   /**
-   * For how long no write has taken effect in any of some keys, which were just read. Only their
+   * Returns for how long the given keys, which were just read, have been unchanged. Only their
    * leaseholder knows that; any other node returns 0.
    */
   public long ageNanos(List<Key> keys) {
@@ -168,7 +172,10 @@ public final class Reads {
         });
   }
 
-  /** The merge of R replicas' copies, which may contain a failed write. */
+  /**
+   * Reads the merge of R replicas' copies without a term check, so the result may contain a failed
+   * write.
+   */
   public void merged(Request request, Completion<@Nullable Entry> done) {
     extraReads.earn();
     new Read(request, false, done).attempt();
@@ -221,12 +228,15 @@ public final class Reads {
         });
   }
 
-  /** The present moment, for {@link #timeAt}. */
+  /** Returns the current monotonic time, for {@link #timeAt}. */
   public long monotonicMillis() {
     return timers.monotonicMillis();
   }
 
-  /** The time of an earlier moment. It is counted back, because the clock may be corrected. */
+  /**
+   * Converts an earlier monotonic time to the node's clock. It counts back from now, because the
+   * clock may have been corrected since.
+   */
   public long timeAt(long monotonicMillis) {
     return local.nowMillis() - (monotonicMillis() - monotonicMillis);
   }
@@ -238,7 +248,7 @@ public final class Reads {
     private final Completion<@Nullable Entry> done;
     private int attempts = 1;
 
-    /** How often it was retried because a large collection was being written. */
+    /** How often the read was retried because a large collection was being written. */
     private int retries;
 
     /** Null until the replicas are asked. */

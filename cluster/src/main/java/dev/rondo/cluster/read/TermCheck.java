@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether a node without the lease may return the version that a majority has. Each of
  * these replicas names the last term that it granted. If none is later than the version's ballot,
- * every later leaseholder will build on that version. Otherwise only the leaseholder can answer; so
- * it is with an entry that has expired, because the leaseholder may be renewing it, and with one
+ * every later leaseholder will build on that version. Otherwise only the leaseholder can answer.
+ * The same holds for an expired entry, because the leaseholder may be renewing it, and for an entry
  * that has a write intent.
  *
  * <p>One object serves all attempts of a read. Thread-safe.
@@ -33,12 +33,15 @@ import org.jspecify.annotations.Nullable;
 final class TermCheck {
   /** Which results are checked. */
   enum Scope {
-    /** None, as in Dynamo. */
+    /** No result is checked, as in Dynamo. */
     NONE,
-    /** Only those with a write intent, because the key has a single replica. */
+    /** Only results with a write intent are checked, because the key has a single replica. */
     WITH_INTENT,
 
-    /** Leased versions: the level also promises weak writes that the leaseholder may not have. */
+    /**
+     * Only leased versions are checked, because the level also promises weak writes that the
+     * leaseholder may not have.
+     */
     LEASED,
     ALL,
     /**
@@ -119,7 +122,7 @@ final class TermCheck {
     lastTerm = 0;
   }
 
-  /** A replica has named its last term. */
+  /** Records the last term that a replica has granted. */
   synchronized void promised(long term) {
     lastTerm = Math.max(lastTerm, term);
   }
@@ -131,7 +134,7 @@ final class TermCheck {
     }
   }
 
-  /** The leaseholder has answered with a version, but without the contents that are needed. */
+  /** Records a version that the leaseholder has confirmed without sending the needed contents. */
   synchronized void confirmed(RowVersion version) {
     confirmed = version;
   }
@@ -141,7 +144,7 @@ final class TermCheck {
     return isDisputed;
   }
 
-  /** Whether a version with which all replicas that were asked have answered may be the result. */
+  /** Whether a version on which all answering replicas agree may be the result. */
   synchronized boolean allows(@Nullable Entry version) {
     return (scope == Scope.UNANIMOUS && version != null && isLive(version) && !hasIntent(version))
         || isCertain(version);
@@ -179,8 +182,9 @@ final class TermCheck {
   }
 
   /**
-   * As {@link #allows}, for a version that has reached a majority only by a repair of the replicas
-   * that answered. They are asked again, because they may have granted a term before it arrived.
+   * Checks a version that has reached a majority only by a repair of the replicas that answered.
+   * Those replicas are asked for their terms again, because they may have granted a term before the
+   * repair arrived.
    *
    * @param done fails with an {@link UncertainException} if the version is not allowed
    */

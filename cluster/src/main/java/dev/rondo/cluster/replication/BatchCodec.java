@@ -19,7 +19,7 @@ public final class BatchCodec {
   /**
    * A record in a batch.
    *
-   * @param lease as in {@link WriteMessages.Write}
+   * @param lease the lease number, as in {@link WriteMessages.Write}
    */
   public record Item(long lease, WriteRecord record) {}
 
@@ -53,7 +53,7 @@ public final class BatchCodec {
     return items;
   }
 
-  /** The exceptions among the statuses of all records. */
+  /** Encodes the exceptions: the index and status of each record whose status is not OK. */
   static byte[] encode(Status[] statuses) {
     int count = 0;
     for (Status status : statuses) {
@@ -68,7 +68,7 @@ public final class BatchCodec {
     return out.array();
   }
 
-  /** The status of each record of a batch with so many. */
+  /** Decodes the status of each record from the reply to a batch of {@code count} records. */
   public static Status[] decode(WriteMessages.BatchReply reply, int count) {
     ByteBuffer in = ByteBuffer.wrap(reply.exceptions());
     require(in.remaining() % EXCEPTION_BYTES == 0);

@@ -13,12 +13,15 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Brings copies of large collections up to date that have missed many changes. Each write to such a
- * key finds that out, and reading the changes for each would starve this node. So they share one
+ * Updates copies of large collections that lack many changes. Every write to such a key detects the
+ * gap, and reading the changes for each write would starve this node. So the writes share one
  * transfer, which outlasts their deadlines and names no lease, like a hint. Thread-safe.
  */
 final class CatchUps {
-  /** For each request. The other node has often just started, and is slow. */
+  /**
+   * The timeout of each request. It is long, because the other node has often just started and is
+   * slow.
+   */
   private static final long TIMEOUT_MILLIS = 10_000;
 
   private final ReplicaClient client;
@@ -33,7 +36,10 @@ final class CatchUps {
     this.transfers = new CoalescedResends(timers);
   }
 
-  /** Completes when the copy has what this node has at the call, or fails at the deadline. */
+  /**
+   * Completes when the node's copy has everything that this node had at the time of the call, or
+   * fails at the deadline.
+   */
   void await(NodeId node, Key key, long deadlineNanos, Completion<Done> done) {
     transfers.write(
         new Destination(node, deadlineNanos),

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * {@code cluster/PROTOCOL.md}, "Clones".
  *
  * @param number the id under which the sender serves this copy
- * @param version of the new entry
+ * @param version the version of the new entry
  */
 public record CloneOffer(long number, Entry version) {
 
@@ -75,7 +75,7 @@ public record CloneOffer(long number, Entry version) {
     local.merges().mergeRanges(key, clone, version.version(), Merges.NOT_COMPARED, done);
   }
 
-  /** As {@link RangeSource#read}, of a snapshot that its owner keeps open. */
+  /** Reads ranges like {@link RangeSource#read}, from a snapshot that its owner keeps open. */
   public interface RangeReading {
     void read(List<ElementRange> asked, Completion<List<ElementRange>> done);
   }

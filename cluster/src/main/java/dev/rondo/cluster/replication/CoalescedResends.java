@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins the transfers of one key's present entry to one node. While a transfer is in progress,
+ * Coalesces the transfers of one key's current entry to one node. While a transfer is in progress,
  * others wait, and then one more serves all of them. So ten writes that a replica cannot use
  * without the whole entry need two transfers, not ten. Thread-safe.
  */
@@ -24,7 +24,10 @@ final class CoalescedResends {
     this.timers = timers;
   }
 
-  /** The replica checks only the lease that a transfer names. */
+  /**
+   * Identifies transfers that can be shared. It includes the lease, because the replica checks only
+   * the lease that a transfer names.
+   */
   private record Target(NodeId node, Key key, long lease) {}
 
   /** The writes that need a transfer which begins later than the present one. */
@@ -36,9 +39,9 @@ final class CoalescedResends {
   /**
    * Transfers the entry, or waits for another transfer that begins after this call.
    *
-   * @param to the outcome fails at its deadline; the transfer may have the later one of another
-   *     write
-   * @param transfer sends the present entry
+   * @param to the destination, at whose deadline the outcome fails. A shared transfer may run until
+   *     the later deadline of another write
+   * @param transfer sends the current entry
    */
   void write(
       Destination to, Key key, Consumer<Consumer<Written>> transfer, Consumer<Written> outcome) {

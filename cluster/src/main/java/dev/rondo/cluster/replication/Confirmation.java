@@ -8,17 +8,20 @@ import dev.rondo.cluster.transport.WriteMessages;
 import java.util.Arrays;
 
 /**
- * The reply to a batch. It leaves when all records have a status, or without the slow ones after a
- * moment. The only record of a batch is never slow. Thread-safe.
+ * The reply to a batch. It is sent when all records have a status, or after a short delay with the
+ * remaining records reported as SLOW. The only record of a batch is never slow. Thread-safe.
  *
- * <p>A reply confirms one batch, and not all up to it. So a batch that waits for the disk holds up
- * no later one, and no number can cover a batch that was lost.
+ * <p>A reply confirms one batch, not all earlier batches too. So a batch that waits for the disk
+ * holds up no later one, and no number can cover a batch that was lost.
  */
 final class Confirmation {
-  /** Long enough for rows from the disk. */
+  /** How long the reply waits for unfinished records; long enough to read rows from the disk. */
   static final long SLOW_MILLIS = 10;
 
-  /** In a congested node all records are slow, and sending them again would add to its load. */
+  /**
+   * How long the reply waits on a congested node. All records are slow there, and resending them
+   * would add to the load.
+   */
   static final long CONGESTED_SLOW_MILLIS = 500;
 
   private final long id;
@@ -41,7 +44,7 @@ final class Confirmation {
     Arrays.fill(statuses, Status.SLOW);
   }
 
-  /** A record was merged or refused. */
+  /** Sets the status of a record that was merged or refused, and replies after the last record. */
   void ended(int record, Status status) {
     synchronized (this) {
       if (isSent) {
@@ -55,7 +58,7 @@ final class Confirmation {
     send();
   }
 
-  /** All records were started. */
+  /** Starts the timer for slow records, after the merges of all records have begun. */
   void started(Timers timers, boolean isCongested) {
     synchronized (this) {
       if (isSent || statuses.length == 1) {
@@ -65,7 +68,7 @@ final class Confirmation {
     timers.later(isCongested ? CONGESTED_SLOW_MILLIS : SLOW_MILLIS, this::send);
   }
 
-  @SuppressWarnings("GuardedBy") // the statuses are final by then
+  @SuppressWarnings("GuardedBy") // the statuses no longer change once isSent is set
   private void send() {
     synchronized (this) {
       if (isSent) {

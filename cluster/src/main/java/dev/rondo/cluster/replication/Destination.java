@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Destination(NodeId node, @Nullable NodeId hintFor, long lease, long deadlineNanos) {
 
-  /** A replica that gets something which no client waits for. */
+  /** Creates the destination of a write that no client waits for, such as a repair. */
   public Destination(NodeId node, long deadlineNanos) {
     this(node, null, WriteMessages.Write.NO_CLIENT, deadlineNanos);
   }

@@ -20,27 +20,30 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the records with deltas in the order in which they were made. Each event loop has its own
- * connection, and a row may be on the disk, so a later delta of a key can come first. It then waits
- * a moment for the earlier one. Without that, the sender would have to send the whole entry,
- * however large it is. Thread-safe.
+ * Merges records that contain deltas in the order in which they were written. Each event loop has
+ * its own connection, and a row may be on the disk, so a later delta of a key can arrive first. It
+ * then waits a moment for the earlier one. Without that, the sender would have to send the whole
+ * entry, however large it is. Thread-safe.
  *
  * <p>One connection for each slot would keep the order, but needs a hand-over between threads.
  */
 final class EarlyRecords {
-  /** An earlier record that takes longer than this is probably lost. */
+  /** How long a record waits for an earlier one. After that, the earlier one is probably lost. */
   private static final long WAIT_NANOS = 100_000_000;
 
   private static final int MAX_WAITING = 10_000;
 
   private final Replica local;
 
-  /** All that wait, the oldest first; those that have ended are removed by the next tick. */
+  /** All waiting records, the oldest first. The next tick removes those that have ended. */
   private final Queue<Arrival> waiting = new ConcurrentLinkedQueue<>();
 
   private final AtomicInteger waitingCount = new AtomicInteger();
 
-  /** The records of one row are tried again when it changes; transactions with each tick. */
+  /**
+   * The waiting single-row records by key, which are retried when the row changes. Waiting
+   * transactions are retried on each tick instead.
+   */
   private final Map<Key, Line> byKey = new ConcurrentHashMap<>();
 
   EarlyRecords(Replica local) {
@@ -51,7 +54,7 @@ final class EarlyRecords {
   private static final class Line {
     final ConcurrentSkipListMap<Long, Arrival> deltas = new ConcurrentSkipListMap<>();
 
-    /** Tries the deltas again; the later ones need the earlier ones. */
+    /** Retries the deltas in order, and stops at the first that must still wait. */
     final Loop attempts =
         new Loop(
             loop -> {
@@ -67,13 +70,14 @@ final class EarlyRecords {
   /**
    * Merges a transaction or a delta as soon as the earlier writes of its keys have been merged.
    *
-   * @param done receives false if they did not come: whole entries are needed
+   * @param done receives false if the earlier writes did not arrive, so that whole entries are
+   *     needed
    */
   void merge(IncomingRecord record, Completion<Boolean> done) {
     new Arrival(record, done).attempt();
   }
 
-  /** This node's entry has changed: the deltas that wait for that are merged. */
+  /** Retries the deltas that wait for a key, after this node's entry has changed. */
   void merged(Key key) {
     Line line = byKey.isEmpty() ? null : byKey.get(key);
     if (line != null) {
@@ -97,7 +101,7 @@ final class EarlyRecords {
     final IncomingRecord record;
     final Completion<Boolean> done;
 
-    /** Null for a transaction. */
+    /** The delta of a single-row record; null for a transaction. */
     final @Nullable EntryDelta delta;
 
     @GuardedBy("this")
@@ -106,7 +110,7 @@ final class EarlyRecords {
     @GuardedBy("this")
     private boolean hasEnded;
 
-    /** The first tick that found it waiting; null before that. */
+    /** The time of the first tick that found this record waiting; null before that. */
     @GuardedBy("this")
     private @Nullable Long sinceNanos;
 
@@ -142,7 +146,10 @@ final class EarlyRecords {
       }
     }
 
-    /** No delta that is in flight helps a row that has seen more than this one was made from. */
+    /**
+     * Makes a last attempt if the row already covers the delta's base version, because no delta in
+     * flight can then help.
+     */
     private void attemptOnceMore(@Nullable Entry stored) {
       EntryDelta own = Objects.requireNonNull(delta);
       if (Entry.versionOf(stored).covers(own.seen())) {
@@ -205,7 +212,7 @@ final class EarlyRecords {
       }
     }
 
-    /** Returns false if it has ended before. */
+    /** Ends this record and stops its waiting. Returns false if it had already ended. */
     private boolean leave() {
       synchronized (this) {
         boolean hadEnded = hasEnded;

@@ -5,17 +5,17 @@ import dev.rondo.storage.key.Key;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the writes that a node misses until they are delivered (Dynamo paper, section 4.6). Hints
- * are on the disk and limited in number: beyond the limit a hint is dropped and counted, and
+ * Stores the writes that a node is missing until they are delivered (Dynamo paper, section 4.6).
+ * Hints are on the disk and limited in number: beyond the limit a hint is dropped and counted, and
  * anti-entropy has to repair the replica. Thread-safe; never blocks.
  */
 public interface Hints {
   /**
-   * Stores that a node misses a write.
+   * Records that a node is missing a write.
    *
    * @param row the entry as {@link dev.rondo.storage.entry.EntryCodec} writes it, if this node is
    *     not a replica of the key; null when this node's own row can be sent
-   * @return false when it was dropped
+   * @return false if the hint was dropped
    */
   boolean add(NodeId target, Key key, byte @Nullable [] row);
 }

@@ -24,7 +24,7 @@ record IncomingRecord(long lease, Map<Integer, Long> flushed, List<IncomingRow> 
     return new IncomingRecord(item.lease(), item.record().flushed(), rows);
   }
 
-  /** Its row if there is nothing else; otherwise null. */
+  /** Returns the row of a record that has one row and no flush; otherwise null. */
   @Nullable IncomingRow onlyRow() {
     return flushed.isEmpty() && rows.size() == 1 ? rows.get(0) : null;
   }

@@ -48,7 +48,10 @@ public final class KnownValues {
     this.digests = all.toByteArray();
   }
 
-  /** Finds none in a large collection, whose ranges are compared instead, or in a damaged row. */
+  /**
+   * Reads the large values of this node's copy. There are none for a corrupt row, or for a large
+   * collection, whose ranges are compared instead.
+   */
   public static void read(Replica local, Key key, Consumer<KnownValues> done) {
     Completion<List<byte[]>> digesting =
         Completions.of(
@@ -66,7 +69,9 @@ public final class KnownValues {
             own -> own == null || local.encoding().isLarge(own) ? List.of() : valuesOf(own)));
   }
 
-  /** Reads this node's row or offer for another node, without the values that have some digests. */
+  /**
+   * Reads this node's row or offer for another node, without the values that match {@code digests}.
+   */
   static void readWithout(
       Replica local, Key key, byte[] digests, Completion<Optional<byte[]>> done) {
     Completion<Optional<Row>> shortening =
@@ -137,10 +142,10 @@ public final class KnownValues {
   }
 
   /**
-   * Cuts values out of an encoded row.
+   * Removes from an encoded row the values that the receiver already has.
    *
-   * @param values those of the row, in its order
-   * @param digests of the values that the receiver has
+   * @param values the values of the row, in their order
+   * @param digests the digests of the values that the receiver has
    */
   static byte[] shorten(byte[] row, List<byte[]> values, byte[] digests) {
     FieldWriter out = new FieldWriter();

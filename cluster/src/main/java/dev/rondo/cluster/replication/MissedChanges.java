@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out what another copy misses that this node has. Thread-safe. */
+/** Finds the changes that this node has and another copy lacks. Thread-safe. */
 final class MissedChanges {
   private final Replica local;
 
@@ -22,7 +22,7 @@ final class MissedChanges {
   }
 
   /**
-   * What a copy misses.
+   * Finds the changes that a copy lacks.
    *
    * @param seen the version of that copy; empty if it has no entry
    * @param done receives the latest changes as one delta if they are known and few, otherwise the

@@ -3,13 +3,13 @@ package dev.rondo.cluster.replication;
 import dev.rondo.cluster.NodeId;
 import java.util.List;
 
-/** The records of coordinated writes, on their way to other nodes. */
+/** The records of coordinated writes that are being sent to other nodes. */
 public interface Outgoing {
   RecordRun records();
 
-  /** Receives one result for all records each time that they were sent. */
+  /** Receives a node's result for all records together, once for each time that they were sent. */
   void answered(NodeId node, Written result);
 
-  /** One for each record, in their order, to receive results that differ. */
+  /** Splits this group into one for each record, in order, so that each can get its own result. */
   List<? extends Outgoing> split();
 }

@@ -14,8 +14,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records that go to one replica as one {@link WriteMessages.Batch}. Its reply confirms them all.
- * It ends on any thread.
+ * Records that go to one replica as one {@link WriteMessages.Batch}. One reply confirms them all.
+ * The reply or the failure may arrive on any thread.
  */
 final class OutgoingBatch implements Requests.Outcome {
   private final ClusterState state;
@@ -27,7 +27,7 @@ final class OutgoingBatch implements Requests.Outcome {
   private final List<Outgoing> groups;
   private final int count;
 
-  /** Empty until it is sent. */
+  /** The encoded records; empty until the batch is sent. */
   private byte[] bytes = {};
 
   OutgoingBatch(
@@ -52,11 +52,15 @@ final class OutgoingBatch implements Requests.Outcome {
   }
 
   /**
-   * @param before the batch that this thread has just sent, often with the same records
+   * Sends the batch.
+   *
+   * @param before the batch that this thread has just sent, whose encoding is reused if it has the
+   *     same records
    */
   void send(@Nullable OutgoingBatch before) {
     if (!state.isLive(node)) {
-      failed(Requests.Failure.UNSENT); // the suspicion has ended only the requests that were open
+      // suspecting the node has failed only the requests that were already in flight
+      failed(Requests.Failure.UNSENT);
     } else if (groups.get(0).records().isLarge()) {
       stream.ended(this, false, timers.nowNanos());
       groups.forEach(group -> group.split().forEach(this::sendAlone));
@@ -143,7 +147,7 @@ final class OutgoingBatch implements Requests.Outcome {
     groups.forEach(group -> group.answered(node, Written.of(failure)));
   }
 
-  /** A slot has few replicas, so each is needed while it counts as live. */
+  /** Retries while the replica counts as live, because a slot has too few replicas to spare one. */
   @Override
   public boolean retriesUntilDeadline() {
     return state.isLive(node);

@@ -34,7 +34,7 @@ public final class PeerCopies implements OtherCopies {
   }
 
   /**
-   * Finds out what another node's copy misses that this node has.
+   * Finds the changes that this node has and another node's copy lacks.
    *
    * @param done receives the latest changes, or the whole entry, encoded; empty when nothing is
    *     missing
@@ -64,7 +64,10 @@ public final class PeerCopies implements OtherCopies {
         answers -> merge(key, answers, done));
   }
 
-  /** A replica whose row is damaged as well recovers it from the others. */
+  /**
+   * Merges the answers. A replica whose row is also corrupt is skipped, because it recovers that
+   * row from the others.
+   */
   private void merge(Key key, Answers<Optional<Entry>> answers, Completion<Found> done) {
     if (answers.values().isEmpty()
         || !answers.failures().values().stream()

@@ -29,7 +29,10 @@ import org.slf4j.LoggerFactory;
 public final class RangeService {
   private static final Logger LOG = LoggerFactory.getLogger(RangeService.class);
 
-  /** A snapshot keeps replaced pages on the disk, and unwritten ones in memory. */
+  /**
+   * Limits the open snapshots, because each retains replaced pages on disk and unwritten pages in
+   * memory.
+   */
   static final int MAX_SNAPSHOTS = 32;
 
   static final long IDLE_NANOS = 30_000_000_000L;
@@ -38,7 +41,9 @@ public final class RangeService {
   private final Replica local;
   private final LongSupplier nanoClock;
 
-  /** By their numbers, which are hybrid times: a restarted node does not repeat one. */
+  /**
+   * The open snapshots by number. The numbers are hybrid times, so a restarted node reuses none.
+   */
   @GuardedBy("this")
   private final Map<Long, Snapshot> snapshots = new HashMap<>();
 
@@ -120,7 +125,10 @@ public final class RangeService {
     }
   }
 
-  /** A node reads one snapshot of a key at a time, so its earlier one was abandoned. */
+  /**
+   * Registers a snapshot, and returns false if there is no room. A node reads one snapshot of a key
+   * at a time, so its earlier snapshot of that key is released.
+   */
   private synchronized boolean keep(long number, Snapshot snapshot) {
     snapshots.values().forEach(other -> other.isReleased |= other.reader.equals(snapshot.reader));
     tick();

@@ -111,7 +111,7 @@ public final class ReadService {
     };
   }
 
-  /** Answers what another replica's copy misses. */
+  /** Replies with the changes that the sender's copy lacks. */
   public void readChanges(ReadMessages.ReadChanges read, ReplyTo replyTo) {
     if (isNotMine(read.epoch(), read.key())) {
       replyTo.send(new ReadMessages.ReadReply(read.id(), Status.NOT_MINE, null));

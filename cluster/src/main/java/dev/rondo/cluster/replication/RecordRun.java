@@ -4,15 +4,21 @@ import dev.rondo.cluster.transport.Batcher;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Records that may travel in one batch: of one epoch, with about one deadline. Not thread-safe. */
+/**
+ * Records that may be sent in one batch, because they have the same epoch and nearly the same
+ * deadline. Not thread-safe.
+ */
 public final class RecordRun {
-  /** A replica takes about a millisecond for a full batch. */
+  /** The limits of a batch. A replica takes about a millisecond to merge a full one. */
   static final Batcher.Limits LIMITS = new Batcher.Limits(512, 256 << 10);
 
-  /** A larger record travels alone. */
+  /** A record above this size is sent in a message of its own. */
   private static final long MAX_RECORD_BYTES = 64 << 10;
 
-  /** A run ends with its earliest deadline; others may be so far from the first record's. */
+  /**
+   * How far a record's deadline may differ from that of the first record. The whole run times out
+   * at its earliest deadline.
+   */
   private static final long MAX_SPREAD_NANOS = 10_000_000;
 
   private final long epoch;
@@ -22,7 +28,9 @@ public final class RecordRun {
   private long bytes;
 
   /**
-   * @param epoch of the ring from which the replicas were taken
+   * Creates a run with its first record.
+   *
+   * @param epoch the epoch of the ring from which the replicas were taken
    */
   public RecordRun(long epoch, long deadlineNanos, BatchCodec.Item first) {
     this.epoch = epoch;
@@ -60,7 +68,7 @@ public final class RecordRun {
     return bytes;
   }
 
-  /** Whether it is one record that would delay others. */
+  /** Whether this run is a single record that is large enough to delay others. */
   boolean isLarge() {
     return items.size() == 1 && bytes > MAX_RECORD_BYTES;
   }

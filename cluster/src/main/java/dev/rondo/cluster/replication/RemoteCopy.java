@@ -25,7 +25,10 @@ import java.util.function.Function;
 public final class RemoteCopy implements RangeSource {
   private static final long TIMEOUT_MILLIS = 2000;
 
-  /** A request is repeated with more time, because a failure wastes the whole transfer. */
+  /**
+   * How often a request is attempted, each time with a longer timeout, because a failure wastes the
+   * whole transfer.
+   */
   private static final int ATTEMPTS = 4;
 
   private static final byte[] NO_RANGES = {};
@@ -121,7 +124,7 @@ public final class RemoteCopy implements RangeSource {
     return !state.isNear(node);
   }
 
-  /** If the request is lost, the snapshot expires. */
+  /** Releases the remote snapshot. If the request is lost, the snapshot expires by itself. */
   @Override
   public void close() {
     if (snapshot != ReadMessages.ReadRanges.OPEN) {

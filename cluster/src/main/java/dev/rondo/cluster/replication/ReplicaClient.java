@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 public final class ReplicaClient {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaClient.class);
 
-  /** After this time another replica is probably faster. */
+  /** The time limit of a fetch, after which asking another replica is probably faster. */
   private static final long MAX_FETCH_MILLIS = 300;
 
   private final ClusterState state;
@@ -181,7 +181,10 @@ public final class ReplicaClient {
         here::failure);
   }
 
-  /** Sends a record to another node by itself, which takes as long as it needs. */
+  /**
+   * Sends a record to another node in a message of its own, whose reply waits for the merge even if
+   * that is slow.
+   */
   public void write(Destination to, WriteRecord record, Consumer<Written> result) {
     KeyedRow row = record.onlyRow();
     Runnable needsEntry = () -> writePresent(to, record, result);
@@ -225,7 +228,7 @@ public final class ReplicaClient {
   }
 
   /**
-   * Finds out what another node's copy misses. A copy that is far behind catches up first.
+   * Finds the changes that another node's copy lacks. A copy that is far behind catches up first.
    *
    * @param done receives a delta or the whole entry, encoded; empty when nothing is missing
    */
@@ -251,7 +254,10 @@ public final class ReplicaClient {
             }));
   }
 
-  /** Merges what another node has, and this node's copy misses, into this copy. */
+  /**
+   * Fetches from another node the changes that this node's copy lacks, and merges them. Gives up
+   * after {@link #MAX_FETCH_MILLIS}, so that the caller can ask another replica.
+   */
   public void fetchMissed(NodeId node, Key key, long deadlineNanos, Completion<Done> done) {
     fetches.write(
         new Destination(node, deadlineNanos),
@@ -265,7 +271,10 @@ public final class ReplicaClient {
         Written.to(done));
   }
 
-  /** As {@link #fetchMissed}, for a caller that has no other replica to turn to. */
+  /**
+   * Fetches and merges missing changes like {@link #fetchMissed}, but waits until the deadline. It
+   * is for a caller that has no other replica to ask.
+   */
   public void fetchMissedUntilDeadline(
       NodeId node, Key key, long deadlineNanos, Completion<Done> done) {
     longFetches.write(
@@ -444,7 +453,10 @@ public final class ReplicaClient {
             result.accept(Written.of(failure));
           }
 
-          /** A slot has few replicas, so each is needed while it counts as live. */
+          /**
+           * Retries while the replica counts as live, because a slot has too few replicas to spare
+           * one.
+           */
           @Override
           public boolean retriesUntilDeadline() {
             return state.isLive(to.node());

@@ -8,12 +8,12 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records for one replica, in the order in which event loops added them. The latest ones are in
- * an open batch, which leaves when it is <i>due</i>. Guarded by its {@link ReplicaQueues}, except
- * for {@link #ended} and {@link #forwarded}.
+ * The records for one replica, in the order in which event loops added them. The latest records
+ * form an open batch, which is sent when it is <i>due</i>. Guarded by its {@link ReplicaQueues},
+ * except for {@link #ended} and {@link #forwarded}.
  */
 final class ReplicaQueue {
-  /** How long records are deferred, and how long a prompt replica takes at most. */
+  /** How long records are deferred. A replica that confirms within this time counts as prompt. */
   static final long DEFERRAL_NANOS = 10_000_000;
 
   private final NodeId node;
@@ -21,7 +21,7 @@ final class ReplicaQueue {
   private final Runnable whenAnswered;
   private final BiFunction<ReplicaQueue, List<Outgoing>, OutgoingBatch> batchOf;
 
-  /** How many shipments of the present iteration it has. */
+  /** How many shipments of the current iteration include this replica. */
   int shipments;
 
   private final Batcher<Outgoing> batcher =
@@ -34,13 +34,16 @@ final class ReplicaQueue {
   /** Whether clients can see one of the records of the open batch. */
   private boolean hasVisible;
 
-  /** As in TCP, one batch at a time measures the round trip. */
+  /**
+   * The batch that measures the round-trip time; null if none does. As in TCP, only one batch is
+   * timed at once.
+   */
   private volatile @Nullable OutgoingBatch timed;
 
   private volatile long timedFromNanos;
   private volatile boolean wasPrompt;
 
-  /** The commands that the replica has forwarded, and that have no reply yet. */
+  /** How many commands that the replica has forwarded to this node are still unanswered. */
   private final AtomicInteger forwarded = new AtomicInteger();
 
   /**
@@ -74,7 +77,8 @@ final class ReplicaQueue {
     }
     OutgoingBatch full = wasOpen ? take(nowNanos) : null;
     openedNanos = nowNanos;
-    isAwaited |= records.isLarge(); // it is a message of its own, so waiting would save nothing
+    // a large record is sent in a message of its own, so deferring it would save nothing
+    isAwaited |= records.isLarge();
     return full;
   }
 
@@ -82,18 +86,18 @@ final class ReplicaQueue {
     return batcher.hasNext();
   }
 
-  /** A reply waits for the records that were added. */
+  /** Makes the open batch due, because a reply waits for its records. */
   void await() {
     isAwaited = true;
   }
 
-  /** Clients can see the records that were added, so only a busy node defers them. */
+  /** Notes that clients can see the added records. Only a busy node defers such records. */
   void addedVisible(boolean isBusy) {
     hasVisible = true;
     isAwaited |= !isBusy;
   }
 
-  /** Commands of the replica have arrived, or with a negative number ended. */
+  /** Adjusts the count of the replica's unanswered forwarded commands; negative when some end. */
   void forwarded(int commands) {
     forwarded.addAndGet(commands);
   }
@@ -117,7 +121,9 @@ final class ReplicaQueue {
   }
 
   /**
-   * @param isConfirmed whether all its records are OK; a quick refusal makes no replica prompt
+   * Records the end of a batch, and updates whether the replica is prompt.
+   *
+   * @param isConfirmed whether all records were OK; a quick refusal does not make a replica prompt
    */
   void ended(OutgoingBatch batch, boolean isConfirmed, long nowNanos) {
     whenAnswered.run();
@@ -129,7 +135,10 @@ final class ReplicaQueue {
     }
   }
 
-  /** Whether replies may rely on this replica while another one has not got their records. */
+  /**
+   * Whether the replica is near and fast enough that a quorum may rely on it while the records for
+   * another replica are deferred.
+   */
   boolean isPrompt(long nowNanos) {
     return isNear && wasPrompt && (timed == null || nowNanos - timedFromNanos < DEFERRAL_NANOS);
   }

@@ -14,12 +14,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Decides when the records of this node's writes leave for each replica. Usually that is at the end
- * of their iteration.
+ * Decides when the records of this node's writes are sent to each replica. Usually that is at the
+ * end of their iteration.
  *
  * <p>A batch costs both nodes as much as several records. So a <i>busy</i> node sends at once only
  * to as few replicas as complete the quorums of an iteration. It defers the records for the others,
- * which get fewer and larger batches. A batch leaves on the connection of the loop that sends it,
+ * which get fewer and larger batches. A batch travels on the connection of the loop that sends it,
  * so it may overtake that of another loop; see {@link EarlyRecords}.
  *
  * <p>Write intents and transaction records are <i>hidden</i>: no client sees them. They are
@@ -30,8 +30,8 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>A replica is relied on only if it is in the same data centre, and confirms within 10 ms. Only
  * hidden records are deferred for a node whose forwarded commands are open, because its clients
- * scan and count its own copies. Nothing is deferred of writes at other levels, without a lease, or
- * of slots that move or are not up to date.
+ * scan and count its own copies. Nothing is deferred for writes at other levels, for writes without
+ * a lease, or for slots that move or are not up to date.
  *
  * <p>The cost: the last copy is up to 20 ms late. If the coordinator crashes meanwhile, read repair
  * or anti-entropy brings it. When the chosen replica stops, the writes in flight wait as long for
@@ -41,17 +41,23 @@ import java.util.concurrent.ConcurrentHashMap;
  * ring saves less than a tenth of the CPU time, and it loses that property when a node joins.
  */
 public final class ReplicaQueues {
-  /** The load of one such period decides whether the node is busy in the next. */
+  /**
+   * The period over which load is measured. Each period decides whether the node is busy in the
+   * next.
+   */
   private static final long PERIOD_NANOS = 100_000_000;
 
-  /** At a few hundred writes per second, only a few of them overlap. */
+  /**
+   * How long the node counts as having concurrent clients after two writes overlapped. It is long,
+   * because few writes overlap at a few hundred writes per second.
+   */
   private static final long CONCURRENT_NANOS = 1_000_000_000;
 
   /**
-   * Records with their receivers.
+   * A group of records with the replicas that must receive it.
    *
-   * @param awaited how many of the replicas must get them at once
-   * @param isHidden whether no client can see them
+   * @param awaited how many of the replicas must get the records at once
+   * @param isHidden whether the records are invisible to clients
    */
   public record Shipment(Outgoing group, List<NodeId> replicas, int awaited, boolean isHidden) {}
 
@@ -63,7 +69,7 @@ public final class ReplicaQueues {
   private final int busyWrites;
   private final Map<NodeId, ReplicaQueue> byNode = new ConcurrentHashMap<>();
 
-  /** Those with an open batch. */
+  /** The queues that have an open batch. */
   @GuardedBy("this")
   private final List<ReplicaQueue> open = new ArrayList<>();
 
@@ -84,8 +90,11 @@ public final class ReplicaQueues {
   private boolean isBusy;
 
   /**
-   * @param busyWrites the node is busy after a period with so many writes, if some writes have
-   *     overlapped lately. Those of a single client that waits for each reply never do
+   * Creates the queues.
+   *
+   * @param busyWrites how many writes in one period make the node busy, provided that some writes
+   *     have overlapped recently. The writes of a single client that waits for each reply never
+   *     overlap
    */
   public ReplicaQueues(
       ClusterState state,
@@ -113,7 +122,7 @@ public final class ReplicaQueues {
     }
   }
 
-  /** Returns the batches that have to leave, in their order. */
+  /** Queues the shipments, and returns the batches that must be sent now, in order. */
   private synchronized List<OutgoingBatch> append(List<Shipment> shipments, long now) {
     List<OutgoingBatch> leaving = new ArrayList<>();
     int writes = 0;
@@ -176,7 +185,10 @@ public final class ReplicaQueues {
     }
   }
 
-  /** Makes streams due until enough prompt ones are, or all; first those that serve most writes. */
+  /**
+   * Makes queues due until enough prompt replicas get the shipment at once, or all replicas do. The
+   * queues that serve the most shipments are chosen first.
+   */
   private void awaitQuorum(Shipment shipment, long now) {
     for (int round = 0; round < shipment.replicas().size(); round++) {
       int prompt = 0;
@@ -197,10 +209,10 @@ public final class ReplicaQueues {
   }
 
   /**
-   * Defers only hidden records for a node until its commands are answered: their clients scan and
-   * count the copies of that node.
+   * Stops deferring visible records for a node until its forwarded commands are answered, because
+   * their clients scan and count that node's copies.
    *
-   * @return must get the replies instead of {@code replyTo}
+   * @return the receiver that must get the replies instead of {@code replyTo}
    */
   public ReplyTo whileAnswering(NodeId node, int commands, ReplyTo replyTo) {
     ReplicaQueue stream = streamOf(node);
@@ -211,7 +223,9 @@ public final class ReplicaQueues {
     };
   }
 
-  /** Sends the deferred records that no later write has taken along; called every 10 to 50 ms. */
+  /**
+   * Sends the deferred records that have become due since the last write; called every 10 to 50 ms.
+   */
   public void tick(long nowNanos) {
     if (advance(nowNanos)) {
       iterations.execute(() -> send(List.of())); // encoding must not delay the timers

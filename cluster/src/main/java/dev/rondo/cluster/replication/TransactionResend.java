@@ -14,9 +14,9 @@ import java.util.function.Consumer;
 
 /**
  * Sends a transaction again to a replica that could not use its deltas, with this node's present
- * entries. Of a large collection it sends the changes that the replica misses. If these are not
- * known any more, the replica fetches that collection first, apart from the other rows, as it would
- * for a hint.
+ * entries. Of a large collection it sends the changes that the replica lacks. If these are not
+ * known any more, the replica fetches that collection first, separately from the other rows, as it
+ * would for a hint.
  */
 final class TransactionResend {
   private final ReplicaClient client;

@@ -23,23 +23,24 @@ import org.jspecify.annotations.Nullable;
  * because the next leaseholder may replace it.
  *
  * <p>Versions are compared by the latest event in their vector clock, which is a hybrid time and
- * grows with each write of this node. The number of keys is bounded: open writes are, and above
- * {@link #MAX_DOUBTS} failed ones new terms begin, in which every entry is written back anyway.
- * Thread-safe.
+ * grows with each write of this node. The number of keys is bounded. Writes in flight are limited,
+ * and more than {@link #MAX_DOUBTS} failed writes begin new terms, in which every entry is written
+ * back anyway. Thread-safe.
  *
- * <p>A position in each row would save little time, and this table would remain for failed writes.
+ * <p>Keeping this state in each row would save little time, and this table would still be needed
+ * for failed writes.
  */
 public final class UnconfirmedKeys {
-  /** Each takes some 200 bytes. */
+  /** The most keys with failed writes that are tracked. Each takes about 200 bytes. */
   private static final int MAX_DOUBTS = 50_000;
 
   /** What a reader may do with an entry of this node. */
   public enum Verdict {
-    /** A majority has it. */
+    /** A majority has the entry. */
     CONFIRMED,
     /** A write is in flight; the waiting task runs when it has ended. */
     WAITS,
-    /** Its write has failed, so it has to be written back. */
+    /** The entry's write has failed, so the entry must be written back. */
     DOUBTFUL
   }
 
@@ -53,13 +54,16 @@ public final class UnconfirmedKeys {
     int openWrites;
     boolean isAwaited;
 
-    /** A majority has a version with this time. */
+    /** The hybrid time of the latest version that a majority has. */
     long reached;
 
     /** Versions up to this time are doubtful, unless a later one has reached a majority. */
     long doubtfulUpTo;
 
-    /** Its iterator takes no memory while it is empty, which matters with thousands of keys. */
+    /**
+     * The waiting readers. It starts as the shared empty list, whose iterator allocates nothing,
+     * which matters with thousands of keys.
+     */
     List<Waiting> waiting = Collections.emptyList();
 
     boolean isConfirmed(long time) {
@@ -73,7 +77,10 @@ public final class UnconfirmedKeys {
 
   private final ConcurrentHashMap<Key, Progress> byKey = new ConcurrentHashMap<>();
 
-  /** Those for which readers may wait. A transaction can add thousands of others. */
+  /**
+   * The keys on which readers may be waiting. A tick visits only these, because a transaction can
+   * add thousands of others to {@link #byKey}.
+   */
   private final Queue<Progress> awaited = new ConcurrentLinkedQueue<>();
 
   private final AtomicInteger doubts = new AtomicInteger();
@@ -92,21 +99,24 @@ public final class UnconfirmedKeys {
       mayHaveMade(version.latest());
     }
 
-    /** The key may have got a version up to this hybrid time. */
+    /** Records that the write may have given the key a version up to this hybrid time. */
     default void mayHaveMade(long hybridTime) {}
 
     /**
-     * Nothing more will happen.
+     * Ends the write.
      *
      * @param hasMajority whether a majority has the version
      */
     void end(boolean hasMajority);
   }
 
-  /** A write that no reader of this node alone can see. */
+  /** A write that needs no tracking, because no read that relies on this node alone can see it. */
   public static final OpenWrite UNTRACKED = hasMajority -> {};
 
-  /** The writes of a transaction's keys as one; each knows its version already. */
+  /**
+   * Combines the writes of a transaction's keys so that they end together. Each must already know
+   * its version.
+   */
   public static OpenWrite together(List<OpenWrite> writes) {
     return hasMajority -> writes.forEach(write -> write.end(hasMajority));
   }
@@ -143,9 +153,10 @@ public final class UnconfirmedKeys {
   }
 
   /**
-   * Begins a write.
+   * Begins to track a write.
    *
-   * @param lease under which it is made; without one, no reader relies on this node alone
+   * @param lease the lease of the write. A write without one is not tracked, because no reader then
+   *     relies on this node alone
    */
   public OpenWrite begin(Key key, @Nullable Lease lease) {
     if (lease == null) {
@@ -155,7 +166,10 @@ public final class UnconfirmedKeys {
     return new TrackedWrite(key);
   }
 
-  /** Whether a {@link #verdict} can be another one than CONFIRMED. */
+  /**
+   * Whether a key has a write in flight or a failed write. If not, its {@link #verdict} is
+   * CONFIRMED.
+   */
   public boolean isListed(Key key) {
     return byKey.containsKey(key);
   }
@@ -172,12 +186,12 @@ public final class UnconfirmedKeys {
   }
 
   /**
-   * Whether a reader may have an entry that it has just read from this node.
+   * Decides whether a reader may use an entry that it has just read from this node.
    *
-   * @param version the entry's; empty when there is none
+   * @param version the entry's version; empty if there is no entry
    * @param deadlineNanos when the reader gives up
-   * @param later runs if the verdict is WAITS, once the question can be answered
-   * @param tooLate runs instead if that takes too long
+   * @param later runs after the verdict WAITS, when the reader should ask again
+   * @param tooLate runs instead if the deadline comes first
    */
   public Verdict verdict(
       Key key, RowVersion version, long deadlineNanos, Runnable later, Runnable tooLate) {
@@ -205,7 +219,7 @@ public final class UnconfirmedKeys {
     }
   }
 
-  /** Ends the waiting of readers whose time is over; called every 10 to 50 ms. */
+  /** Times out the readers whose deadline has passed; called every 10 to 50 ms. */
   public void tick(long nowNanos) {
     List<Runnable> tooLate = new ArrayList<>(0);
     for (Iterator<Progress> all = awaited.iterator(); all.hasNext(); ) {

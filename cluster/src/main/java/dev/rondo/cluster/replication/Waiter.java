@@ -4,7 +4,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A callback that its work or its deadline ends, whichever comes first. Thread-safe. */
+/**
+ * A callback that is completed once, by its work or by its deadline, whichever is first.
+ * Thread-safe.
+ */
 final class Waiter<T> {
   private final AtomicReference<@Nullable T> open;
 

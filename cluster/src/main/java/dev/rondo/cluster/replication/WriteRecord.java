@@ -27,7 +27,7 @@ public record WriteRecord(Map<Integer, Long> flushed, List<KeyedRow> rows) {
     return new WriteRecord(Map.of(), List.of(row));
   }
 
-  /** Its row if there is nothing else; otherwise null. */
+  /** Returns the row of a record that has one row and no flush; otherwise null. */
   @Nullable KeyedRow onlyRow() {
     return flushed.isEmpty() && rows.size() == 1 ? rows.get(0) : null;
   }

@@ -70,7 +70,10 @@ public final class WriteService {
   private final @Nullable Importer importer;
   private final long startedMillis;
 
-  /** By sender. Few nodes ever send writes. */
+  /**
+   * When this service last replied to a client's write from each sender. The map stays small,
+   * because few nodes ever send writes.
+   */
   private final Map<NodeId, Long> confirmedMillis = new ConcurrentHashMap<>();
 
   public WriteService(
@@ -171,8 +174,8 @@ public final class WriteService {
   }
 
   /**
-   * For how long this service has confirmed no client's write of a node. The writes before that are
-   * in this node's copies.
+   * Returns the time since this service last confirmed a client's write from a node. All writes
+   * that it confirmed earlier are in this node's copies.
    */
   public long quietMillis(NodeId sender) {
     long lastMillis = confirmedMillis.getOrDefault(sender, startedMillis);
@@ -249,7 +252,9 @@ public final class WriteService {
     private boolean hasFetched;
 
     /**
-     * @param epoch of the sender's ring
+     * Prepares the merge.
+     *
+     * @param epoch the epoch of the sender's ring
      */
     Merge(NodeId sender, long epoch, IncomingRecord record, Consumer<Status> answer) {
       this.sender = sender;
@@ -259,7 +264,10 @@ public final class WriteService {
     }
 
     /**
-     * @param clone the offer that the only row is the version of; null for none
+     * Starts the merge.
+     *
+     * @param clone the offer of a clone, if the record's only row is that clone's version;
+     *     otherwise null
      */
     void start(@Nullable CloneOffer clone) {
       for (IncomingRow row : record.rows()) {
@@ -330,7 +338,8 @@ public final class WriteService {
       }
       Status status = merged ? statusOfLeases() : Status.NEEDS_ENTRY;
       if (merged && pauseMillis > 0) {
-        // Slows down the sender for the store. Only the reply waits, so deltas keep their order.
+        // Backpressure: the store asks to slow the sender. Only the reply waits, so deltas keep
+        // their order.
         timers.later(pauseMillis, () -> answer.accept(status));
       } else {
         answer.accept(status);
@@ -358,7 +367,7 @@ public final class WriteService {
     @Override
     public void failure(Throwable cause) {
       if (cause instanceof ClusterException) {
-        // it needs other nodes, so the sender keeps its hint
+        // the merge needs other nodes, so the sender keeps its hint
         LOG.debug("a write for another node has to wait", cause);
         answer.accept(Status.NOT_READY);
       } else {
@@ -370,7 +379,10 @@ public final class WriteService {
       }
     }
 
-    /** Checked again after the merge: the next leaseholder may have read the row before it. */
+    /**
+     * Checks the leases again after the merge, because the next leaseholder may have read the row
+     * before the merge.
+     */
     private Status statusOfLeases() {
       for (IncomingRow row : record.rows()) {
         int slot = row.key().slot();

@@ -8,11 +8,13 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import java.util.function.Consumer;
 
-/** What became of a write to one copy. */
+/** The result of sending a write to one replica. */
 public enum Written {
   YES,
 
-  /** The replica has granted the slot's lease to another node since: it did nothing. */
+  /**
+   * The replica has since granted the slot's lease to another node, and does not confirm the write.
+   */
   SUPERSEDED,
 
   /** The connection broke before the reply. */
@@ -20,12 +22,12 @@ public enum Written {
 
   FAILED;
 
-  /** What the end of a request without a reply means. */
+  /** Returns the result of a request that ended without a reply. */
   static Written of(Requests.Failure failure) {
     return failure == Requests.Failure.BROKEN ? BROKEN : FAILED;
   }
 
-  /** What a replica means by a status. */
+  /** Returns the result that corresponds to the status in a replica's reply. */
   static Written of(Status status) {
     return switch (status) {
       case OK -> YES;
@@ -49,7 +51,7 @@ public enum Written {
     return Completions.of(done -> result.accept(YES), cause -> result.accept(FAILED));
   }
 
-  /** Passes on whether the copy has it. */
+  /** Adapts a completion so that it succeeds only if the replica has confirmed the write. */
   public static Consumer<Written> to(Completion<Done> done) {
     return result -> {
       if (result == YES) {

@@ -3,8 +3,8 @@
  * dev.rondo.cluster.replication.WriteRecord}s of its writes in batches, on {@link
  * dev.rondo.cluster.replication.ReplicaQueues}; {@link dev.rondo.cluster.replication.ReplicaClient}
  * reads and writes one copy. {@link dev.rondo.cluster.replication.WriteService} and {@link
- * dev.rondo.cluster.replication.ReadService} answer them. A replica that misses earlier changes
- * gets these, the whole entry, or the ranges that differ ({@link
+ * dev.rondo.cluster.replication.ReadService} answer them. A replica that lacks earlier changes gets
+ * these, the whole entry, or the ranges that differ ({@link
  * dev.rondo.cluster.replication.RangeService}).
  *
  * <p>In this module it may use {@code peer}, {@code replica} and {@code transport}.

@@ -60,14 +60,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keyspace of a cluster, or of one of its regions. It chooses the way of each request:
+ * The keyspace of a cluster, or of one of its regions. It routes each request:
  *
  * <ul>
  *   <li>Any node reads any key ({@link Reads}).
  *   <li>A key is changed only by the coordinator of its slot ({@link CoordinatedWrites}), to which
- *       the server module forwards the command. It also reads several of its keys at one moment,
- *       and makes weak writes of several.
- *   <li>All other work on several keys goes to {@link Transactions}.
+ *       the server module forwards the command. The coordinator also runs atomic reads and weak
+ *       writes of several keys, if it coordinates them all.
+ *   <li>All other multi-key work goes to {@link Transactions}.
  * </ul>
  */
 public final class ReplicatedKeyspace implements Keyspace {
@@ -89,8 +89,10 @@ public final class ReplicatedKeyspace implements Keyspace {
   private final Transactions transactions;
 
   /**
-   * @param replicas N
-   * @param unconfirmed the writes that keep this node from returning a lease
+   * Creates the keyspace with its read, write and transaction paths.
+   *
+   * @param replicas the replication factor
+   * @param unconfirmed tracks this node's leased writes that may not have reached a majority
    */
   public ReplicatedKeyspace(
       ClusterState state,
@@ -190,7 +192,10 @@ public final class ReplicatedKeyspace implements Keyspace {
         new Reads.Request(key, needsElements, consistency.read(), waitPolicy.deadline()), done);
   }
 
-  /** Most commands on other keys run on other nodes. */
+  /**
+   * Prefetches only keys in slots that this node leases and has up to date, because most commands
+   * on other keys run on other nodes.
+   */
   @Override
   public void prefetch(List<Key> keys, boolean withContents) {
     leases.prefetch(keys);
@@ -292,8 +297,9 @@ public final class ReplicatedKeyspace implements Keyspace {
   }
 
   /**
-   * Whether work needs no write intents. A failed write of several keys could be replaced in one
-   * and come back in another, so only a weak write is a single one.
+   * Whether the work can run as a single write at one coordinator, without write intents. Multi-key
+   * work can do so only as a weak write: a failed leased write could be replaced in one key and
+   * take effect later in another.
    */
   private boolean isOneWrite(List<Key> keys, Level level, Transaction.Kind kind) {
     int slot = keys.get(0).slot();
@@ -368,7 +374,7 @@ public final class ReplicatedKeyspace implements Keyspace {
     }
   }
 
-  /** Runs work over any keys, and answers that of other nodes. */
+  /** Returns the component that runs multi-key transactions and serves those of other nodes. */
   public Transactions transactions() {
     return transactions;
   }
@@ -378,12 +384,12 @@ public final class ReplicatedKeyspace implements Keyspace {
     coordinated.importRecord(record, waitPolicy.deadline(), done);
   }
 
-  /** Sets where writes go besides their replicas. */
+  /** Sets the destination of the writes that are exported to the leaseholders of regions. */
   public void exportTo(Exports exports) {
     replication.exportTo(exports);
   }
 
-  /** The records on their way to the other replicas. */
+  /** Returns the queues of the records that wait to be sent to the other replicas. */
   public ReplicaQueues streams() {
     return replication.streams();
   }
@@ -425,7 +431,7 @@ public final class ReplicatedKeyspace implements Keyspace {
     return replication.fallbackWrites();
   }
 
-  // The rest.
+  // Other operations.
 
   @Override
   public boolean canLockAll() {
