@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of the result
  */
 public record Change<T extends @Nullable Object>(T result, Effect effect, List<KeyEvent> events) {
-  /** The events of a change whose notifications are published in another way: none is added. */
+  /**
+   * The event list of a change whose notifications are published elsewhere. No event is added
+   * automatically.
+   */
   public static final List<KeyEvent> PUBLISHED = Collections.unmodifiableList(new ArrayList<>(0));
 
   /** A change without a keyspace notification of its own. */
@@ -58,17 +61,20 @@ public record Change<T extends @Nullable Object>(T result, Effect effect, List<K
 
   /**
    * The key's row is removed without a tombstone, so that the next change can {@link Adopt} its
-   * elements. Only where they {@link Transaction.View#canMove can move}.
+   * elements. Allowed only if the elements {@link Transaction.View#canMove can move}.
    */
   public record Release() implements Effect {}
 
-  /** An edit by the undo of a flush, which also sets the expiry. It counts as no later write. */
+  /**
+   * An edit by the undo of a flush, which also sets the expiry. It does not count as a write after
+   * the flush.
+   */
   public record Restore(Edit edit, long expireAtMillis) implements Effect {}
 
   /**
    * The key is deleted.
    *
-   * @param isEviction whether it only makes room, and so beats no concurrent update
+   * @param isEviction whether the deletion only frees space, and so loses to a concurrent update
    */
   public record Delete(boolean isEviction) implements Effect {
     private static final Delete INSTANCE = new Delete();
@@ -85,7 +91,7 @@ public record Change<T extends @Nullable Object>(T result, Effect effect, List<K
    * @param ifExists whether the write depends on the key, and so yields to a concurrent deletion
    * @param keepsExpiry whether the command leaves the TTL alone, as INCR does, so that a concurrent
    *     change of the TTL stays. The expiry is then the one that the command has found
-   * @param increment how the value was made from the old one; null if it is no counter's
+   * @param increment how the value was made from the old one; null if the value is not a counter
    */
   @SuppressWarnings(
       "ArrayRecordComponent") // never compared, and copying 2 KB for each write is expensive
@@ -152,17 +158,18 @@ public record Change<T extends @Nullable Object>(T result, Effect effect, List<K
    * An effect that was decided on an earlier version. The weak writes since then are concurrent to
    * it, so their elements stay.
    *
-   * @param subtotals those of the counters in that version, as far as the effect may reset them
+   * @param subtotals the subtotals of the counters in that version, as far as the effect may reset
+   *     them
    */
   public record Concurrent(Effect effect, VectorClock seen, List<Subtotal> subtotals)
       implements Effect {}
 
-  /** The same result and notifications, for a change that deletes the key. */
+  /** Returns a change with this result and these notifications that deletes the key. */
   public Change<T> deleting() {
     return new Change<>(result, Delete.INSTANCE, events);
   }
 
-  /** The same change with another result. */
+  /** Returns a copy of this change with another result. */
   public <R extends @Nullable Object> Change<R> answering(R other) {
     return new Change<>(other, effect, events);
   }
@@ -258,8 +265,8 @@ public record Change<T extends @Nullable Object>(T result, Effect effect, List<K
   /**
    * Removes the elements that a client has named.
    *
-   * @param edits also remove the elements that do not exist
-   * @param findsAny whether one of them exists; if not, the key does not change
+   * @param edits the removals, including those of elements that do not exist
+   * @param findsAny whether any of the elements exists; if not, the key does not change
    */
   public static <T extends @Nullable Object> Change<T> remove(
       T result, DataType type, ElementEdits edits, boolean findsAny) {

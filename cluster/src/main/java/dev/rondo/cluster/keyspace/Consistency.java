@@ -7,10 +7,10 @@ package dev.rondo.cluster.keyspace;
  * @param write how many replicas a write needs: W of the Dynamo paper
  */
 public record Consistency(Level read, Level write) {
-  /** One replica for each; the only level on a single node. */
+  /** Reads and writes need one replica. This is the only level on a single node. */
   public static final Consistency ONE = new Consistency(Level.Named.ONE, Level.Named.ONE);
 
-  /** A majority for each, so a read sees every write that was acknowledged before. */
+  /** Reads and writes need a majority, so a read sees every write that was acknowledged before. */
   public static final Consistency QUORUM = new Consistency(Level.Named.QUORUM, Level.Named.QUORUM);
 
   public Consistency withRead(Level level) {

@@ -2,7 +2,7 @@ package dev.rondo.cluster.keyspace;
 
 import org.jspecify.annotations.Nullable;
 
-/** Work with everything that a {@link Transaction} says about itself. */
+/** A {@link Transaction} that wraps other work and carries its attributes as fields. */
 record DescribedTransaction<T extends @Nullable Object>(
     Transaction<T> work,
     Transaction.Kind kind,

@@ -12,7 +12,7 @@ import java.util.List;
  * open only while the sender is certain not to have reported that. Thread-safe.
  */
 public interface Fence {
-  /** That of a write whose client waits on this node. It is always open. */
+  /** The fence of a write whose client is connected to this node. It is always open. */
   Fence NONE =
       new Fence() {
         @Override
@@ -34,7 +34,7 @@ public interface Fence {
   }
 
   /**
-   * Returns if the fence is open.
+   * Throws unless the fence is open.
    *
    * @throws LeaseEndedException while the sender is asked for more time; the write may retry
    * @throws ClosedException if the sender has given up

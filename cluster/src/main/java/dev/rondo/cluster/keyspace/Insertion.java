@@ -8,9 +8,9 @@ import dev.rondo.storage.entry.MapElements;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds one element to a list or a set. Unlike other updates it is data, so a move can send it to
- * the coordinator of its target without reading that key. Its result is false, and it changes
- * nothing, if the key holds another type.
+ * Adds one element to a list or a set. Unlike other updates it can be serialized, so a move can
+ * send it to the coordinator of its target without reading that key. Its result is false, and it
+ * changes nothing, if the key holds another type.
  *
  * @param event is published if the key changes
  */

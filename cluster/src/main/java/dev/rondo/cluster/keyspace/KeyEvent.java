@@ -98,7 +98,7 @@ public final class KeyEvent {
     return name;
   }
 
-  /** A list of this event. */
+  /** Returns a list that contains only this event. */
   public List<KeyEvent> alone() {
     return alone;
   }

@@ -24,13 +24,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of this node that a command or a script has locked. Other writes to them wait, without
+ * The key locks that commands and scripts hold on this node. Other writes to them wait, without
  * blocking a thread. Merges from other nodes and the removal of expired keys do not wait.
  *
  * <p>A {@link KeyLock} covers all keys of one owner. A key is never taken from its owner; it passes
- * to the oldest owner that waits, so one that has given way keeps its place. There is no deadlock,
- * because an owner that has keys waits only for younger owners, and gives way to older ones
- * (<i>wait-die</i>: Rosenkrantz, Stearns and Lewis 1978). Thread-safe.
+ * to the oldest owner that waits, so an owner that has had to release its keys keeps its priority.
+ * There is no deadlock, because an owner that holds keys waits only for younger owners, and
+ * releases its keys for older ones (<i>wait-die</i>: Rosenkrantz, Stearns and Lewis 1978).
+ * Thread-safe.
  *
  * <p>Without key locks, a script on many busy keys would never end. The store's own locks cannot
  * serve: event loops take them, a script may take seconds, and it does not know all its keys when
@@ -38,35 +39,42 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyLocks {
   /**
-   * A transaction sends more keys to a node in several requests. Its lock is <i>large</i>: it may
-   * keep a key for longer than a timeout, although it advances.
+   * The most keys that a transaction sends to a node in one request. A lock with more keys is
+   * <i>large</i>: it may hold a key for longer than a timeout even though its transaction is making
+   * progress.
    */
   public static final int MANY_KEYS = 256;
 
-  /** More requests than this do not wait for one key. */
+  /** The most requests and lock owners that may wait for one key. */
   private static final int MAX_WAITING = 100_000;
 
-  /** Enough for the disk; a request that takes longer may wait for the next owner's other keys. */
+  /**
+   * How many ticks the next owner waits for the requests that were let through. That is enough for
+   * a disk read. A slower request may be waiting for another key of that owner.
+   */
   private static final int TICKS_FOR_REQUESTS = 10;
 
   /** The owner of key locks. */
   public enum Kind {
     /**
-     * Work that checks in the end that its keys are unchanged, such as a script. Only writes that
-     * change a key wait, and for as long as it takes.
+     * Work that validates at its end that its keys are unchanged, such as a script. Only writes
+     * that change a key wait for it, and they have no deadline.
      */
     OPTIMISTIC,
-    /** A command over several keys. All writes wait, until their deadline. */
+    /** A multi-key command. All writes wait for it, until their deadline. */
     COMMAND,
-    /** A command that clones a large collection. All writes wait, for as long as it takes. */
+    /**
+     * A command that clones a large collection. All writes wait for it, and they have no deadline.
+     */
     CLONE
   }
 
   /**
-   * The order of locks, which is the same on all nodes.
+   * The priority of a lock, which is the same on all nodes.
    *
-   * @param since the hybrid time of the first attempt, so that an owner that gives way gets older
-   * @param node the actor of the node that made it
+   * @param since the hybrid time of the first attempt, so that an owner keeps its age when it has
+   *     to start again
+   * @param node the actor of the node that created the lock
    */
   public record Age(long since, long node) {
     static final Comparator<Age> OLDEST_FIRST =
@@ -80,12 +88,12 @@ public final class KeyLocks {
   /**
    * How long an owner waits for a key. All times are in nanoseconds.
    *
-   * @param deadlineNanos when it gives up if the key has stayed with its owner
+   * @param deadlineNanos when the owner gives up if the queue does not advance
    * @param turnNanos how much longer it waits whenever the key has passed to another owner
    * @param limitNanos when it gives up even though the queue advances
    */
   public record Patience(long deadlineNanos, long turnNanos, long limitNanos) {
-    /** Up to a deadline, whether the queue advances or not. */
+    /** Waits until a deadline, whether the queue advances or not. */
     public static Patience until(long deadlineNanos) {
       return new Patience(deadlineNanos, 0, deadlineNanos);
     }
@@ -111,8 +119,10 @@ public final class KeyLocks {
   }
 
   /**
-   * @param lock that wants the key; null for a request that only waits until it is free
-   * @param done receives false if the lock's owner has to give way
+   * A request or a lock owner in the queue of a key.
+   *
+   * @param lock the lock that wants the key; null for a request that only waits until it is free
+   * @param done receives false if the lock's owner must release its keys for an older owner
    */
   private record Waiter(
       @Nullable KeyLock lock, boolean hasOtherKeys, Patience patience, Completion<Boolean> done) {
@@ -131,7 +141,7 @@ public final class KeyLocks {
     }
   }
 
-  /** One key with its owner, and those that wait for it. */
+  /** The wait queue of one key, with the key's owner. */
   private static final class Line {
     private static final Comparator<Waiter> BY_AGE =
         Comparator.comparing(Waiter::age, Age.OLDEST_FIRST);
@@ -141,20 +151,29 @@ public final class KeyLocks {
     final Queue<Waiter> lockOwners = new PriorityQueue<>(1, BY_AGE);
     volatile @Nullable KeyLock owner;
 
-    /** The requests that were let through, and for which the next owner waits some ticks. */
+    /**
+     * The requests that were let through and have not ended. The next owner waits for them for up
+     * to {@link #TICKS_FOR_REQUESTS} ticks.
+     */
     final Set<Completion<Boolean>> running = new HashSet<>(0);
 
     int ticksLeft;
 
-    /** Whether the key has got an owner since the last tick; and the first tick after that. */
+    /**
+     * Whether the key has got a new owner since the last tick. That tick sets {@code
+     * advancedNanos}.
+     */
     boolean hasAdvanced;
 
     long advancedNanos;
 
-    /** False if no lock owner has other keys, so that a long line is not searched at each turn. */
+    /**
+     * False if no waiting owner has other keys. It saves searching a long queue at each change of
+     * owner.
+     */
     boolean mayGiveWay;
 
-    /** Whether a thread is passing the key on. */
+    /** Whether a thread is handing the key to the next waiters. */
     boolean isPassing;
 
     Line(Key key) {
@@ -168,14 +187,19 @@ public final class KeyLocks {
 
   private final Supplier<Age> now;
 
-  /** Changed only under this object's monitor, as are the lines and the keys of locks. */
+  /**
+   * The queue of each locked key. The map, the queues and the key sets of locks change only under
+   * this object's monitor.
+   */
   private final Map<Key, Line> lines = new ConcurrentHashMap<>();
 
   @GuardedBy("this")
   private final Set<Line> awaited = new LinkedHashSet<>();
 
   /**
-   * @param now the age of a lock that this node makes now
+   * Creates an empty lock table.
+   *
+   * @param now supplies the age of a new lock of this node
    */
   public KeyLocks(Supplier<Age> now) {
     this.now = now;
@@ -211,9 +235,9 @@ public final class KeyLocks {
     /**
      * Locks a key as soon as it is this owner's turn.
      *
-     * @param hasOtherKeys whether it has or wants other keys, on any node
-     * @param done receives false if the lock's owner has to give way: it must then release all its
-     *     keys
+     * @param hasOtherKeys whether the owner holds or wants other keys, on any node
+     * @param done receives false if the lock's owner must yield to an older owner: it must then
+     *     release all its keys
      */
     public void acquire(
         Key key, boolean hasOtherKeys, Patience patience, Completion<Boolean> done) {
@@ -230,12 +254,12 @@ public final class KeyLocks {
       }
     }
 
-    /** Whether it has a key. */
+    /** Whether this lock holds a key. */
     public boolean has(Key key) {
       return ownerOf(key) == this;
     }
 
-    /** Passes a key on; those that wait may run on this thread. */
+    /** Releases a key to the next waiters, which may run on this thread. */
     public void release(Key key) {
       Line line;
       synchronized (KeyLocks.this) {
@@ -264,7 +288,7 @@ public final class KeyLocks {
       all.forEach(this::release);
     }
 
-    /** Releases all keys, and receives none any more. */
+    /** Releases all keys. The lock acquires no key afterwards. */
     @Override
     public void close() {
       synchronized (KeyLocks.this) {
@@ -284,14 +308,14 @@ public final class KeyLocks {
     return new KeyLock(kind, age);
   }
 
-  // What requests check.
+  // The checks that requests make.
 
   /**
-   * The failure of a write that has to wait for a key; null if it may run. Called with the lock of
-   * the key's row.
+   * Returns the exception for a write that must wait for a key, or null if the write may run.
+   * Called with the lock of the key's row.
    *
    * @param own the writer's lock; null for none
-   * @param changes whether it changes the key, and does not only look at it
+   * @param changes whether the write changes the key, rather than only reading it
    */
   public @Nullable RuntimeException obstacleToWrite(
       Key key, @Nullable KeyLock own, boolean changes) {
@@ -313,8 +337,8 @@ public final class KeyLocks {
   }
 
   /**
-   * A completion that retries a request once the key that was its obstacle is free. Meanwhile the
-   * request must not count as in progress, because the lock's owner may wait for such requests.
+   * A completion that retries a request once the key that blocked it is free. Meanwhile the request
+   * must not count as in flight, because the lock's owner may wait for such requests.
    */
   public <T extends @Nullable Object> Completion<T> retrying(
       Completion<T> done, long deadlineNanos, Consumer<Completion<T>> request) {
@@ -371,7 +395,7 @@ public final class KeyLocks {
     passOn(line);
   }
 
-  // The lines. What these methods return is run without the lock.
+  // The wait queues. The tasks that these methods return must run outside the monitor.
 
   private synchronized Runnable join(Key key, Waiter waiter) {
     KeyLock lock = waiter.lock();
@@ -398,14 +422,20 @@ public final class KeyLocks {
     return () -> {};
   }
 
-  /** A loop, because the next owner may release the key at once, and so may thousands after it. */
+  /**
+   * Hands a key to its next waiters. It loops instead of recursing, because thousands of owners in
+   * a row may each release the key at once.
+   */
   private void passOn(Line line) {
     for (List<Runnable> next = step(line); !next.isEmpty(); next = step(line)) {
       next.forEach(Runnable::run);
     }
   }
 
-  /** Requests come first: they do not keep the key, and locks would always be ahead of them. */
+  /**
+   * Chooses the next waiters of a key, and returns the tasks that wake them. Plain requests go
+   * first: they do not keep the key, and lock owners would otherwise starve them.
+   */
   private synchronized List<Runnable> step(Line line) {
     List<Runnable> next = new ArrayList<>(0);
     if (line.owner == null) {
@@ -442,7 +472,7 @@ public final class KeyLocks {
 
   private synchronized void remove(Line line) {
     lines.remove(line.key);
-    if (!awaited.isEmpty()) { // the first hash of an object costs a call of the JVM
+    if (!awaited.isEmpty()) { // hashing a new object needs a costly call into the JVM
       awaited.remove(line);
     }
   }
@@ -457,7 +487,7 @@ public final class KeyLocks {
   }
 
   /**
-   * Fails those that have waited too long; called every 10 to 50 ms in a cluster.
+   * Fails the waiters that have waited too long; called every 10 to 50 ms in a cluster.
    *
    * @param earlyNanos how long before its deadline a request gets a {@link LargeCommandException}
    */

@@ -65,7 +65,10 @@ public interface Keyspace {
     read(key, true, consistency, simple);
   }
 
-  /** Reads a key's version and size; in a transaction, as {@link Transaction.View#estimate}. */
+  /**
+   * Reads a key's version and size. In a transaction it behaves like {@link
+   * Transaction.View#estimate}.
+   */
   @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
   default void estimate(Key key, Consistency consistency, Completion<@Nullable Entry> done) {
     read(
@@ -83,7 +86,10 @@ public interface Keyspace {
             }));
   }
 
-  /** Commands on some keys run next; see {@link dev.rondo.storage.store.Store#prefetch}. */
+  /**
+   * Announces the keys of the commands that run next; see {@link
+   * dev.rondo.storage.store.Store#prefetch}.
+   */
   default void prefetch(List<Key> keys, boolean withContents) {}
 
   /** Runs work that may wait for the disk, such as reading a pinned collection. */
@@ -108,7 +114,7 @@ public interface Keyspace {
   <T extends @Nullable Object> void transact(
       Iterable<Key> keys, Consistency consistency, Transaction<T> work, Completion<T> done);
 
-  /** For which values {@link #newCollection} and {@link #transactInSteps} are used. */
+  /** Returns the sizes from which {@link #newCollection} and {@link #transactInSteps} are used. */
   default LargeValues largeValues(Consistency consistency) {
     return LargeValues.NEVER;
   }
@@ -134,8 +140,8 @@ public interface Keyspace {
   }
 
   /**
-   * Whether the keys are this node's alone. The work of a transaction then runs under their locks,
-   * and no conflict follows it.
+   * Whether only this node has the keys. A transaction then runs under the locks of its keys, and
+   * cannot meet a conflict afterwards.
    */
   default boolean isLocal() {
     return false;
@@ -187,7 +193,7 @@ public interface Keyspace {
    *
    * @param writeCopies how many nodes had the write when it was answered
    * @param version the version to look for; null for the newest one
-   * @param wanted once so many nodes have it, others need not be waited for
+   * @param wanted the count may end as soon as this many nodes have the version
    * @param timeoutMillis how long to wait for answers; more than 0
    */
   default void copies(
@@ -203,6 +209,6 @@ public interface Keyspace {
   /** Publishes an event of a key that does not come from a change. */
   default void happened(Key key, KeyEvent event) {}
 
-  /** The number of replicas of a key: N. */
+  /** The replication factor. */
   int replicas();
 }

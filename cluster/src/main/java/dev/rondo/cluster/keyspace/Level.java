@@ -19,11 +19,11 @@ public sealed interface Level {
     LOCAL_QUORUM,
     EACH_QUORUM,
     /**
-     * A majority, as QUORUM; but a write is refused instead of being kept by fallback nodes, and it
-     * needs the lease of its slot.
+     * Needs a majority and the lease of the slot. Unlike at QUORUM, a write is refused instead of
+     * being stored by fallback nodes.
      */
     SERIAL,
-    /** As SERIAL, among the replicas of one region. */
+    /** The guarantees of {@link #SERIAL} among the replicas of one region. */
     LOCAL_SERIAL;
 
     @Override
@@ -79,7 +79,8 @@ public sealed interface Level {
   }
 
   /**
-   * How many answers this level needs for a key with so many replicas; may be more than there are.
+   * Returns how many answers this level needs for a key with {@code replicas} replicas. The result
+   * may exceed that number.
    */
   int required(int replicas);
 
@@ -98,7 +99,7 @@ public sealed interface Level {
     return this == Named.SERIAL || this == Named.LOCAL_SERIAL;
   }
 
-  /** Whether this level needs more than half of so many replicas. */
+  /** Whether this level needs more than half of {@code replicas} replicas. */
   default boolean isMajorityOf(int replicas) {
     return 2 * required(replicas) > replicas;
   }
@@ -110,8 +111,8 @@ public sealed interface Level {
   }
 
   /**
-   * Orders levels by strictness, for keys with so many replicas in each data centre. A stricter
-   * level also guarantees what a weaker one does, as far as the two are comparable.
+   * Orders levels by strictness, for keys with {@code replicas} replicas in each data centre. A
+   * stricter level also guarantees what a weaker one does, as far as the two are comparable.
    */
   static Comparator<Level> byStrictness(int replicas) {
     return Comparator.<Level>comparingInt(level -> level.required(replicas))
@@ -121,7 +122,7 @@ public sealed interface Level {
   /**
    * Parses a name in any case, or a number.
    *
-   * @throws IllegalArgumentException when it is neither
+   * @throws IllegalArgumentException when the text is neither
    */
   static Level parse(String text) {
     if (!text.isEmpty() && text.length() <= 2 && text.chars().allMatch(c -> c >= '0' && c <= '9')) {

@@ -10,8 +10,8 @@ import dev.rondo.storage.version.RowVersion;
 import java.util.Optional;
 
 /**
- * A collection that is built on the disk, invisibly, until its key adopts it. For one thread that
- * may wait.
+ * A collection that is built on the disk, invisibly, until its key adopts it. Used by one thread,
+ * which must be allowed to block.
  */
 public final class NewCollection implements AutoCloseable {
   private static final long BUFFER_BYTES = Runtime.getRuntime().maxMemory() / 16;
@@ -34,8 +34,8 @@ public final class NewCollection implements AutoCloseable {
   }
 
   /**
-   * Forces all elements to disk, and returns them; empty if there are none, or a key was added
-   * twice.
+   * Fsyncs all elements, and returns the entry; empty if there are no elements, or an element's key
+   * was added twice.
    */
   public Optional<Entry> finish() {
     Optional<TreeElements> tree = builder.finish();

@@ -9,7 +9,10 @@ import java.util.List;
  * Thread-safe.
  */
 public final class OpenCommits {
-  /** Each is an open transaction, of which there is a bounded number. */
+  /**
+   * The commits that wait for the end of the pause. The list is bounded, because the number of open
+   * transactions is.
+   */
   @GuardedBy("this")
   private final List<Runnable> waiting = new ArrayList<>();
 
@@ -19,7 +22,7 @@ public final class OpenCommits {
   @GuardedBy("this")
   private boolean isPaused;
 
-  /** Starts a commit, at once or after the pause. It must call {@link #end}. */
+  /** Starts a commit, at once or after the pause. The commit must call {@link #end}. */
   public void begin(Runnable commit) {
     synchronized (this) {
       if (isPaused) {

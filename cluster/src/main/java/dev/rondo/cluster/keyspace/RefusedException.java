@@ -3,13 +3,13 @@ package dev.rondo.cluster.keyspace;
 import dev.rondo.storage.WriteOutcome;
 
 /**
- * A command refuses what it finds in a key, such as another type. That is a reply like any other,
- * so a cluster gives it only if a majority has the entry.
+ * A command rejects the state of a key, for example its type. The error is a reply like any other,
+ * so a cluster sends it only once a majority has the entry.
  */
 public abstract class RefusedException extends RuntimeException implements WriteOutcome.Carrier {
   private static final long serialVersionUID = 1L;
 
-  /** It has no stack trace, because it is no fault. */
+  /** Creates the exception without a stack trace, because it is an expected reply. */
   protected RefusedException(String reply) {
     super(reply, null, false, false);
   }

@@ -15,25 +15,26 @@ import org.jspecify.annotations.Nullable;
  * lost. If the key was written since then, by that attempt or by another client, running the
  * command again could undo what the other client wrote.
  *
- * @param since a hybrid time before the earlier one of the two attempts
- * @param isLater whether the other attempt is the later one: the client's node makes it if this
- *     attempt takes long, and then waits for the answer of that one
+ * @param since a hybrid time before the earlier of the two attempts
+ * @param isLater whether the other attempt is the later one. The client's node sends such a retry
+ *     if this attempt is slow, and then waits only for the retry's answer
  * @param isBatch whether a transaction consists of separate commands, each of which must pass the
  *     check
- * @param flushedAt when the key's database was last emptied, which leaves no tombstones
+ * @param flushedAt when the key's database was last flushed; needed because a flush leaves no
+ *     tombstones
  */
 public record RetryGuard(long since, boolean isLater, boolean isBatch, LongSupplier flushedAt) {
   /** The approximate clock skew between nodes; see {@code ClusterClock}. */
   private static final long CLOCKS_DIFFER_MILLIS = 5;
 
-  /** A later attempt begins at least so long after an earlier one. */
+  /** The minimum time between the start of an attempt and that of its retry. */
   public static final long LATE_MILLIS = 50;
 
   public RetryGuard(long since, boolean isLater) {
     this(since, isLater, false, () -> 0);
   }
 
-  /** The same guard for a {@linkplain #isBatch batch}. */
+  /** Returns a copy of this guard for a {@linkplain #isBatch batch}. */
   public RetryGuard ofBatch() {
     return new RetryGuard(since, isLater, true, flushedAt);
   }
@@ -41,7 +42,7 @@ public record RetryGuard(long since, boolean isLater, boolean isBatch, LongSuppl
   /**
    * Whether the other attempt may have run by now.
    *
-   * @param now of the present hybrid time
+   * @param now the current hybrid time
    * @param quietSince a hybrid time since which no retry can have run, here or on another node
    */
   public boolean mayHaveRun(HybridInstant now, long quietSince) {
@@ -52,7 +53,7 @@ public record RetryGuard(long since, boolean isLater, boolean isBatch, LongSuppl
    * Compares a key before and after the command of this attempt.
    *
    * @param stored the row, which may be deleted or expired
-   * @param before what clients see of it
+   * @param before what clients see of the row
    * @param after what the command would leave
    * @throws ClusterException when the command must not run now
    */
@@ -75,7 +76,7 @@ public record RetryGuard(long since, boolean isLater, boolean isBatch, LongSuppl
 
   /**
    * How long ago the first attempt ran, if the key's expiry shows that; otherwise 0. A retry that
-   * counts its time to live from then does not prolong the key.
+   * counts its TTL from then does not prolong the key.
    *
    * @param effect what the command would do at present
    */
@@ -116,7 +117,8 @@ public record RetryGuard(long since, boolean isLater, boolean isBatch, LongSuppl
   }
 
   /**
-   * A time to live was counted from the first attempt, and a transaction counts it from now again.
+   * Compares expiry times with a tolerance. The first attempt counted the TTL from its own time,
+   * and a retried transaction counts it from now.
    */
   private boolean haveEqualExpiry(Entry before, Entry after, HybridInstant now) {
     if (before.hasExpiry() != after.hasExpiry()) {

@@ -22,7 +22,7 @@ public interface Transaction<T extends @Nullable Object> {
     return false;
   }
 
-  /** The client of this node that requested it; 0 when that does not matter. */
+  /** The id of this node's client that requested the work; 0 when that does not matter. */
   default long origin() {
     return 0;
   }
@@ -34,22 +34,27 @@ public interface Transaction<T extends @Nullable Object> {
 
   /** What a cluster has to know of the work before it runs. */
   enum Kind {
-    /** It changes nothing. */
+    /** The work changes nothing. */
     READS,
 
-    /** It changes nothing, and reads at the level of writes, as EXEC does. */
+    /** The work changes nothing, but reads at the level of writes, as EXEC does. */
     READS_AS_WRITER,
 
-    /** It may change keys. */
+    /** The work may change keys. */
     WRITES,
     /**
-     * It takes something from its first key to another one. Without write intents, that key changes
-     * last.
+     * The work moves something from its first key to another key. Without write intents, the first
+     * key changes last.
      */
     MOVES,
-    /** It may change keys, and runs on this node whichever nodes coordinate them. */
+    /**
+     * The work may change keys, and runs on this node regardless of which nodes coordinate them.
+     */
     BOUND_HERE,
-    /** As in EXEC and scripts: it is refused where other clients could see a part of it. */
+    /**
+     * The work must be isolated, like EXEC and scripts. It is refused where other clients could see
+     * a part of its changes.
+     */
     ISOLATED;
 
     /** Whether the work changes nothing. */
@@ -67,34 +72,36 @@ public interface Transaction<T extends @Nullable Object> {
     return null;
   }
 
-  /** The lock whose keys it need not wait for; null for none. */
+  /**
+   * The key lock that the work already holds, and for whose keys it need not wait; null for none.
+   */
   default KeyLocks.@Nullable KeyLock lock() {
     return null;
   }
 
-  /** Must be open when the changes of the work take effect. */
+  /** The fence that must be open when the changes of the work take effect. */
   default Fence fence() {
     return Fence.NONE;
   }
 
-  /** Some work as work of a kind. */
+  /** Returns a copy of the work with the given kind. */
   static <T extends @Nullable Object> Transaction<T> of(Kind kind, Transaction<T> work) {
     return new DescribedTransaction<>(
         work, kind, work.origin(), work.retryGuard(), work.turn(), work.lock(), work.fence());
   }
 
-  /** The same work, requested by a client. */
+  /** Returns a copy of this work with its client's {@link #origin}, retry guard and turn. */
   default Transaction<T> by(
       long client, @Nullable RetryGuard retryGuard, WriteOrder.@Nullable Turn turn) {
     return new DescribedTransaction<>(this, kind(), client, retryGuard, turn, lock(), fence());
   }
 
-  /** The same work, done by the owner of a lock. */
+  /** Returns a copy of this work that runs as the owner of a {@link #lock}. */
   default Transaction<T> under(KeyLocks.@Nullable KeyLock lock) {
     return new DescribedTransaction<>(this, kind(), origin(), retryGuard(), turn(), lock, fence());
   }
 
-  /** The same work with a {@link #fence}. */
+  /** Returns this work with the given {@link #fence}. */
   default Transaction<T> behind(Fence fence) {
     return fence.equals(fence())
         ? this
@@ -109,32 +116,35 @@ public interface Transaction<T extends @Nullable Object> {
     /** The loaded entry of a key; null when there is none. The key must be one that was named. */
     @Nullable Entry read(Key key);
 
-    /** As {@link #read}, but a large entry may be unloaded. */
+    /** Reads a key like {@link #read}, but may return a large entry unloaded. */
     default @Nullable Entry peek(Key key) {
       return read(key);
     }
 
     /**
-     * As {@link #read}, for statistics. The entry may be the one that the last scan found, so that
-     * the key is neither fetched nor a cause of conflicts.
+     * Reads a key for statistics. The entry may be the one that the last scan found, so that the
+     * key is neither fetched nor a cause of conflicts.
      */
     default @Nullable Entry estimate(Key key) {
       return read(key);
     }
 
-    /** As {@link #peek}, but also a tombstone or an expired entry, where the view has them. */
+    /**
+     * Reads a key like {@link #peek}, but also returns a tombstone or an expired entry if the view
+     * has one.
+     */
     default @Nullable Entry stored(Key key) {
       return peek(key);
     }
 
     /**
-     * As {@link #read}, for a key that this transaction does not change. The entry can be used
-     * after the transaction, until it is closed.
+     * Reads a key that this transaction does not change. The entry can be used after the
+     * transaction, until it is closed.
      */
     StoreTransaction.Held hold(Key key);
 
     /**
-     * As {@link #read}, for a command that reads the contents: publishes {@code keymiss} when there
+     * Reads a key for a command that returns its contents, and publishes {@code keymiss} when there
      * is no entry.
      */
     default @Nullable Entry lookUp(Key key) {
@@ -145,7 +155,7 @@ public interface Transaction<T extends @Nullable Object> {
       return entry;
     }
 
-    /** Changes a key. It must be one that was named. */
+    /** Changes a key, which must be one that the transaction has named. */
     <T extends @Nullable Object> T update(Key key, Update<T> update);
 
     /**

@@ -25,7 +25,8 @@ public interface Update<T extends @Nullable Object> {
   Change<T> apply(@Nullable Entry current, long nowMillis);
 
   /**
-   * As {@link #apply}, for an update that also uses a deleted or expired row.
+   * Decides what happens to the key, for an update that also uses a deleted or expired row. By
+   * default it calls {@link #apply}.
    *
    * @param stored the row; null when there is none
    */
@@ -38,12 +39,15 @@ public interface Update<T extends @Nullable Object> {
     return true;
   }
 
-  /** Whether only the result uses the contents: the key keeps them, or is deleted. */
+  /**
+   * Whether the contents are needed only for the result, because the update leaves them unchanged
+   * or deletes the key.
+   */
   default boolean keepsContents() {
     return false;
   }
 
-  /** Whether more is used than the entry's existence. */
+  /** Whether the update needs to know more than that the entry exists. */
   default boolean needsVersion() {
     return true;
   }
@@ -56,23 +60,23 @@ public interface Update<T extends @Nullable Object> {
     return List.of();
   }
 
-  /** The client of this node that requested it; 0 when that does not matter. */
+  /** The id of this node's client that requested the update; 0 when that does not matter. */
   default long origin() {
     return 0;
   }
 
-  /** Another attempt of this update that may have been applied; null for none. */
+  /** The guard against another attempt of this update that may have been applied; null for none. */
   default @Nullable RetryGuard retryGuard() {
     return null;
   }
 
-  /** Its place among its client's writes, which it waits for; null for none. */
+  /** The update's place in the order of its client's writes; null if it waits for none of them. */
   default WriteOrder.@Nullable Turn turn() {
     return null;
   }
 
   /**
-   * The same update, requested by a client.
+   * Returns a copy of an update with its client's {@link #origin}, retry guard and turn.
    *
    * @param retryGuard see {@link #retryGuard()}
    */
@@ -86,7 +90,7 @@ public interface Update<T extends @Nullable Object> {
         : new Described<>(update, Use.CONTENTS, List.of(), client, retryGuard, turn);
   }
 
-  /** The same update, which fails unless a fence is open when it is applied. */
+  /** Returns a copy of an update that fails unless the fence is open when it is applied. */
   static <T extends @Nullable Object> Update<T> behind(Fence fence, Update<T> update) {
     if (fence.equals(Fence.NONE)) {
       return update;
@@ -125,7 +129,7 @@ public interface Update<T extends @Nullable Object> {
     return new Described<>(update, Use.CONTENTS, fields);
   }
 
-  /** How much of the entry an update uses; each includes the earlier ones. */
+  /** How much of the entry an update uses. Each constant includes the earlier ones. */
   enum Use {
     EXISTENCE,
     VERSION,
@@ -133,7 +137,10 @@ public interface Update<T extends @Nullable Object> {
     CONTENTS
   }
 
-  /** An update with all that is known about it; the methods above make it. */
+  /**
+   * An update that carries its attributes as fields. The static methods of {@link Update} create
+   * it.
+   */
   record Described<T extends @Nullable Object>(
       Update<T> update,
       Use use,

@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param version the {@linkplain VectorClock#changes changes} of the row that it read
  * @param validUntilMillis the last millisecond before something expires that the transaction relies
  *     on; {@link Entry#NO_EXPIRY} for never
- * @param effects in their order; none if it only reads the key
- * @param subtotals those of the counters that it has read, as far as its effects may reset them
+ * @param effects the changes, in order; empty if the transaction only reads the key
+ * @param subtotals the subtotals of the counters that it has read, as far as its effects may reset
+ *     them
  */
 public record UsedKey(
     Key key,
@@ -36,7 +37,7 @@ public record UsedKey(
     return List.of(keys);
   }
 
-  /** The sum of their {@link #valueBytes}. */
+  /** Returns the sum of the {@link #valueBytes} of some keys. */
   public static long bytesOf(List<UsedKey> used) {
     long bytes = 0;
     for (UsedKey each : used) {
@@ -49,17 +50,17 @@ public record UsedKey(
     return !effects.isEmpty();
   }
 
-  /** The same without its effects. */
+  /** Returns a copy without effects, as if the key had only been read. */
   public UsedKey asRead() {
     return new UsedKey(key, version, validUntilMillis, List.of());
   }
 
-  /** The same for a transaction that relies only on the version. */
+  /** Returns a copy without an expiry, for a transaction that relies only on the version. */
   public UsedKey withoutExpiry() {
     return new UsedKey(key, version, Entry.NO_EXPIRY, effects, subtotals);
   }
 
-  /** Whether the transaction would see the same in a stored row. */
+  /** Whether a stored row is still what the transaction has seen. */
   public boolean isCurrent(@Nullable Entry stored, long nowMillis) {
     return nowMillis <= validUntilMillis
         && Entry.versionOf(stored).changes().equals(version)
@@ -84,12 +85,12 @@ public record UsedKey(
     return version.size() > 0 && version.latest() <= flushTime;
   }
 
-  /** Whether the key has contents afterwards that it did not have. */
+  /** Whether the effects may add data, which is true of every effect but a deletion. */
   public boolean addsData() {
     return Lists.any(effects, effect -> !(effect instanceof Change.Delete));
   }
 
-  /** The size of the keys and values of the elements that it puts. */
+  /** The size of the keys and values of the elements that the effects write. */
   public long valueBytes() {
     long bytes = 0;
     for (Change.Effect effect : effects) {
@@ -108,7 +109,10 @@ public record UsedKey(
     return effect instanceof Change.Edit edit ? edit.edits().putBytes() : 0;
   }
 
-  /** This key for a row with a later version: the effects spare weak writes that were not seen. */
+  /**
+   * Rebases the effects on a row with a later version, so that they preserve the weak writes that
+   * the transaction has not seen.
+   */
   public UsedKey rebasedOn(RowVersion present) {
     if (present.changes().equals(version)) {
       return this;

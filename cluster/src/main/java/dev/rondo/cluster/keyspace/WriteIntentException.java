@@ -17,7 +17,7 @@ public final class WriteIntentException extends ClusterException {
   /** Waits for the end of a write intent. */
   public interface Waiting {
     /**
-     * Starts.
+     * Starts to wait.
      *
      * @param done succeeds when the request should try again
      */

@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 public final class WriteOrder {
   private final Runnable whenIdle;
 
-  /** Whether a turn is open that was due from the beginning. Most are, and need no queue. */
+  /**
+   * Whether the first open turn was due from its creation. Most turns are, and such a turn is not
+   * queued.
+   */
   @GuardedBy("this")
   private boolean hasLeader;
 
@@ -23,7 +26,7 @@ public final class WriteOrder {
   @GuardedBy("this")
   private boolean isAdvancing;
 
-  /** How many turns were given; may overflow. */
+  /** How many turns were created; may overflow. */
   @GuardedBy("this")
   private int given;
 
@@ -34,18 +37,16 @@ public final class WriteOrder {
     this.whenIdle = whenIdle;
   }
 
-  /** The place of one write; must be ended. */
+  /** The place of one write in its client's order. It must be ended. */
   public final class Turn {
-    /** Whether it was not due from the beginning; only then {@link #hasBecomeDue} is used. */
+    /** Whether the turn was created behind another one. Only then is {@link #hasBecomeDue} used. */
     private final boolean follows;
 
     private final int number = ++given;
 
     private volatile boolean hasBecomeDue;
 
-    /** Changed under the order's lock. */
-
-    // Both change only under the lock of the order.
+    // These two fields change only under the lock of the WriteOrder.
     private boolean isEnded;
 
     private @Nullable Runnable waiting;
@@ -65,7 +66,9 @@ public final class WriteOrder {
       return number == given;
     }
 
-    /** Runs a task as soon as it {@link #isDue}, instead of one that was given before. */
+    /**
+     * Runs a task as soon as this turn {@link #isDue}. It replaces any task that is still waiting.
+     */
     public void whenDue(Runnable task) {
       synchronized (WriteOrder.this) {
         if (!isDue()) {
@@ -76,7 +79,10 @@ public final class WriteOrder {
       task.run();
     }
 
-    /** The write has taken effect or failed; later ones may run on this thread. Idempotent. */
+    /**
+     * Ends the turn, because the write has taken effect or failed. Later writes may run on this
+     * thread. Idempotent.
+     */
     public void end() {
       if (!isEnded) {
         advance(this);
@@ -100,7 +106,10 @@ public final class WriteOrder {
     return !hasLeader && open.isEmpty();
   }
 
-  /** A loop on one thread, because each of a thousand writes may end at once. */
+  /**
+   * Runs the writes that become due. It loops instead of recursing, because a thousand writes in a
+   * row may each end at once.
+   */
   private void advance(Turn ended) {
     for (Runnable task = nextTask(ended); task != null; task = nextTask(null)) {
       task.run();
@@ -108,7 +117,9 @@ public final class WriteOrder {
   }
 
   /**
-   * @param ended null if the calling thread is advancing already
+   * Returns the next task that is due, or null if this thread has none to run.
+   *
+   * @param ended the turn that has just ended; null if the calling thread is already advancing
    */
   private @Nullable Runnable nextTask(@Nullable Turn ended) {
     synchronized (this) {

@@ -5,10 +5,13 @@ import dev.rondo.storage.version.RowVersion;
 
 /** This node's right to create versions: the slot's lease, if it holds one. */
 public interface WritePermit {
-  /** For the scope of the cluster, and for a single node. */
+  /** The permit without a lease in the scope of the whole cluster, and on a single node. */
   WritePermit WITHOUT_LEASE = withoutLease(0);
 
-  /** No lease: versions may have any time, and other nodes may make some as well. */
+  /**
+   * Returns a permit without a lease. Versions may have any time, and other nodes may create
+   * versions too.
+   */
   static WritePermit withoutLease(int region) {
     return new WritePermit() {
       @Override

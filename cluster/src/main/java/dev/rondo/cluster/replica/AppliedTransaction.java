@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
  * @param result the transaction's result
  * @param written the changed keys with their entries as they are stored now
  * @param deltas the changes of large entries; see {@link RowWrite#delta}
- * @param flushed the databases that were emptied before that, each with the hybrid time up to which
- *     older copies are refused
+ * @param flushed the databases that were emptied before the rows were written, each with the hybrid
+ *     time up to which older copies are refused
  * @param read the versions of the keys that were used and not written
  * @param hasEffect whether anything was changed, and not only written back
  * @param writeBacks how many rows were written back for the reply
- * @param refusal is the reply instead of the result; null for none
+ * @param refusal the error that replaces the result; null for none
  * @param <T> the type of the result
  */
 public record AppliedTransaction<T extends @Nullable Object>(

@@ -18,6 +18,8 @@ final class ChangeEvents {
   private ChangeEvents() {}
 
   /**
+   * Returns the events of a change.
+   *
    * @param current the entry that the update received
    * @param written the entry that is stored now; null when nothing changed or the row was purged
    */

@@ -2,9 +2,12 @@ package dev.rondo.cluster.replica;
 
 import dev.rondo.storage.key.Key;
 
-/** Is asked before a transaction uses something, and may throw to refuse that. */
+/**
+ * A hook that runs before a transaction uses a key or flushes a database, and may throw to refuse
+ * that.
+ */
 public interface ChangeGuard {
-  /** One that allows everything. */
+  /** A guard that allows everything. */
   ChangeGuard NONE = new ChangeGuard() {};
 
   /** A key is about to be read or changed. */

@@ -18,7 +18,7 @@ final class ChangedKeys {
   /** The deltas of each changed key in order; empty when the whole entry is to be sent. */
   private final Map<Key, Optional<List<EntryDelta>>> changed = new LinkedHashMap<>();
 
-  /** As in {@link AppliedTransaction#flushed}. */
+  /** The flushed databases with their flush times; see {@link AppliedTransaction#flushed}. */
   private final Map<Integer, Long> flushed = new LinkedHashMap<>();
 
   private final Map<Key, RowVersion> read = new LinkedHashMap<>();
@@ -31,7 +31,7 @@ final class ChangedKeys {
     this.guard = guard;
   }
 
-  /** To be asked before each change. */
+  /** Returns the guard that must be called before each change. */
   ChangeGuard guard() {
     return guard;
   }

@@ -19,7 +19,8 @@ public final class ContestedKeys {
   private final Set<Key> keys = new LinkedHashSet<>();
 
   /**
-   * Notes the merge of a whole row. A row goes back and forth until its receiver has the same.
+   * Notes the merge of a whole row. The regions exchange a contested row until the receiver's
+   * version equals the sender's.
    *
    * @param present the version of this node's copy after the merge
    */

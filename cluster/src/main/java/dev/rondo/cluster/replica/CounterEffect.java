@@ -24,8 +24,8 @@ public final class CounterEffect {
    * The entry with the tallies of an effect's increments, and with the resets of its other changes.
    *
    * @param before the contents that the effect replaces; null for none
-   * @param written what it leaves if each value is put as it is
-   * @param counts whether increments merge as such
+   * @param written the entry that the effect leaves if all values are written as plain values
+   * @param counts whether increments add up between regions
    * @param late the effect if it was decided on an earlier version; otherwise null
    */
   static Entry counted(
@@ -69,7 +69,10 @@ public final class CounterEffect {
     return change instanceof Change.Expire ? written : write.replacingAll();
   }
 
-  /** A transaction resets the subtotals that it has read, and not those that the row has by now. */
+  /**
+   * Returns the subtotals that a transaction resets: those that it has read, not those that the row
+   * has now.
+   */
   private static List<Subtotal> seenOf(List<Subtotal> present, Change.Concurrent late) {
     Map<Long, Subtotal> read =
         late.subtotals().stream()

@@ -16,6 +16,8 @@ final class DeltaMerge extends RowWrite<Boolean> {
   private final int database;
 
   /**
+   * Prepares the merge.
+   *
    * @param store knows up to which event the row's database was flushed; asked under the row's lock
    */
   DeltaMerge(EntryDelta delta, Store store, int database, long nowMillis) {

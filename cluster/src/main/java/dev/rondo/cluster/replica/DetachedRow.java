@@ -22,7 +22,7 @@ public final class DetachedRow {
   /**
    * The row after an update; a tombstone if that deletes it.
    *
-   * @param row has had a leased write
+   * @param row a row that has had a leased write
    * @param nowMillis the time at which the update runs
    */
   public static Entry updated(Key key, Entry row, Update<Boolean> update, long nowMillis) {

@@ -35,7 +35,7 @@ record EntryMerge(
     boolean needsElements,
     Predicate<Entry> isLarge)
     implements Mutation<EntryMerge.Result> {
-  /** Nothing is known about whether the entry is live. */
+  /** The value of {@code liveUpTo} when nothing is known about whether the entry is live. */
   static final long UNKNOWN = -1;
 
   /** The outcome of a merge. */
@@ -44,7 +44,10 @@ record EntryMerge(
     CHANGED,
     /** Nothing was done: both sides have seen writes that the other has not. */
     NEEDS_ELEMENTS,
-    /** The same, and the row needs a {@link RangeMerge}. */
+    /**
+     * Nothing was done: the versions are concurrent, and the row is large enough to need a {@link
+     * RangeMerge}.
+     */
     NEEDS_RANGES
   }
 

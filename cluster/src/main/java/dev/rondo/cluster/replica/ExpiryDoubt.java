@@ -7,7 +7,7 @@ import dev.rondo.storage.entry.Entry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far this node's time may be ahead while the nodes have not agreed on one. A key that has
+ * How far this node's time may be ahead while the nodes have not agreed on the time. A key that has
  * expired only by the latest clock must be neither hidden nor deleted, so its requests are refused.
  *
  * @param millis the difference between this node's time and the earliest known clock
@@ -38,14 +38,17 @@ public record ExpiryDoubt(long millis) {
             || stored.expiredFields(nowMillis) != stored.expiredFields(nowMillis - millis));
   }
 
-  /** Throws if it {@link #concerns} a row. */
+  /** Throws if the clocks disagree on the expiry of a row; see {@link #concerns}. */
   public void check(@Nullable Entry stored, long nowMillis) {
     if (concerns(stored, nowMillis)) {
       throw new DisputedException();
     }
   }
 
-  /** The same for a change that deletes a key only by the latest clock, as EXPIREAT may. */
+  /**
+   * Throws if a change deletes its key by the latest clock but not by the earliest, as EXPIREAT
+   * may.
+   */
   void check(Update<?> update, @Nullable Entry current, Change<?> change, long nowMillis) {
     long earliest = nowMillis - millis;
     if (exists()

@@ -27,7 +27,7 @@ public record IncomingRow(Key key, @Nullable Entry entry, @Nullable EntryDelta d
         : new IncomingRow(key, OfferCodec.decodeRowOrOffer(bytes), null);
   }
 
-  /** Later than every write that the row has seen. */
+  /** Returns the latest hybrid time among the writes that the row has seen. */
   long latestHybridTime() {
     if (entry != null) {
       return entry.latestHybridTime();

@@ -27,8 +27,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's copies as a keyspace: that of a single node, and in a cluster that of commands which
- * concern only this node. Its writes are not replicated.
+ * This node's copies as a keyspace. A single node uses it for all commands, and a cluster for the
+ * commands that concern only this node. Its writes are not replicated.
  */
 final class LocalKeyspace implements Keyspace {
 

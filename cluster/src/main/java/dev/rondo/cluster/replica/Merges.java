@@ -76,8 +76,8 @@ public final class Merges {
    * Applies flushes of the cluster. Older versions are refused from then on.
    *
    * @param times the flush time of each database
-   * @param mayEmpty is asked with the lock of all keys, for each database whose time is new. If
-   *     not, the rows stay until {@link #dropFlushed} is called for them
+   * @param mayEmpty is asked under the lock of all keys, for each database whose time is new. If it
+   *     returns false, the rows stay until {@link #dropFlushed} is called for them
    */
   public void flush(Map<Integer, Long> times, IntPredicate mayEmpty, Completion<Done> done) {
     times.values().forEach(replica::observe);
@@ -140,7 +140,10 @@ public final class Merges {
     }
   }
 
-  /** A transaction has no steps. If it fails, hints deliver its rows. */
+  /**
+   * Throws if an entry is too large to merge in memory, because a transaction cannot merge in
+   * ranges. Hints then deliver the transaction's rows.
+   */
   private static boolean refuseIfTooLarge(Entry stored) {
     RowEncoding.requireFitsMemory(stored);
     return false;
@@ -161,7 +164,7 @@ public final class Merges {
   }
 
   /**
-   * As {@link #merge(Key, Entry, Completion)}, for a request with a deadline.
+   * Merges an entry like {@link #merge(Key, Entry, Completion)}, for a request with a deadline.
    *
    * @param withDeadline wraps {@code done} if the merge needs ranges, and so may wait for a
    *     transfer
@@ -175,8 +178,8 @@ public final class Merges {
   }
 
   /**
-   * As {@link #merge(Key, Entry, Completion)}, for an entry that was found to be live by comparing
-   * replicas, although it may be older than the event up to which its slot is settled.
+   * Merges an entry that a comparison of replicas has found to be live, although it may be older
+   * than the event up to which its slot is settled.
    *
    * @param settledUpTo that event at the time of the comparison; see {@link
    *     dev.rondo.storage.store.MerkleStore#settledUpTo(int)}
@@ -223,10 +226,10 @@ public final class Merges {
   }
 
   /**
-   * As {@link #mergeLive}, of a copy of which only the ranges that differ are read. That may take
-   * long.
+   * Merges another copy like {@link #mergeLive}, but reads only the ranges that differ. That may
+   * take long.
    *
-   * @param wanted what that copy is known to have seen
+   * @param wanted the version that the other copy is known to have
    */
   public void mergeRanges(
       Key key, RangeSource source, RowVersion wanted, long settledUpTo, Completion<Boolean> done) {

@@ -70,7 +70,10 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
         DataType.STRING, next, stored.expireAtMillis(), stored.expiryHybridTime(), Elements.NONE);
   }
 
-  /** The latest string wins by its time, and earlier ones stay visible as siblings. */
+  /**
+   * Returns the entry for a new string value; null if it has already expired. In a merge the latest
+   * string wins by its time, and earlier ones stay visible as siblings.
+   */
   private @Nullable Entry newString(
       @Nullable Entry stored, @Nullable Entry current, Change.PutString put) {
     if (nowMillis > put.expireAtMillis()) {
@@ -144,7 +147,10 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
     return new Entry(type, next, expireAtMillis, expirySet ? time : 0, created, elements);
   }
 
-  /** The elements keep their times, so the time of the expiry distinguishes the new version. */
+  /**
+   * Returns the entry of a key that adopts another key's elements. The elements keep their times,
+   * so the time of the expiry distinguishes the new version.
+   */
   private Entry moved(@Nullable Entry stored, @Nullable Entry current, Change.Adopt adopt) {
     Entry source = adopt.source();
     RowVersion seen = stored == null ? source.version() : stored.version().merge(source.version());
@@ -217,7 +223,10 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
         contents);
   }
 
-  /** Only trees are sent in ranges. */
+  /**
+   * In a cluster, refuses a collection that must be sent whole and exceeds a frame. Only trees are
+   * sent in ranges.
+   */
   private void requireFitsFrame(MapElements collection) {
     if (versioning.deletions() == Deletions.KEEP_TOMBSTONE
         && !(collection instanceof TreeElements)) {

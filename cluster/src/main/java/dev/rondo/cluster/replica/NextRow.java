@@ -5,7 +5,7 @@ import dev.rondo.storage.store.Mutation.Outcome;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a write makes of its row.
+ * The state in which a write leaves its row.
  *
  * @param entry the new version, which may be a tombstone; null if the row is kept or purged
  * @param addsUndoNotes whether it notes that the undo of a flush must not restore something
@@ -17,13 +17,13 @@ record NextRow(Kind kind, @Nullable Entry entry, boolean addsUndoNotes) {
   /** How the row differs from the stored one. */
   enum Kind {
     KEPT,
-    /** It is removed without a tombstone. */
+    /** The row is removed without a tombstone. */
     PURGED,
-    /** It has other contents, or another TTL. */
+    /** The row has other contents, or another TTL. */
     CHANGED,
-    /** It has a new version, and nothing changes that clients see. */
+    /** The row has a new version, but nothing changes that clients see. */
     WRITTEN_BACK,
-    /** Its only change is a note for the undo of a flush. */
+    /** The row's only change is a note for the undo of a flush. */
     NOTED
   }
 

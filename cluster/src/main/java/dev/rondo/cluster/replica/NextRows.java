@@ -32,7 +32,10 @@ record NextRows(NewEntries entries, boolean isRetry) {
     return written == null ? deleted(stored, effect) : NextRow.changed(written);
   }
 
-  /** Rule 5: the reply is based on the stored row, so no failed write must replace that later. */
+  /**
+   * Keeps a row, or writes it back if rule 5 of WRITES.md demands that. The reply is based on the
+   * stored row, so no failed write may replace that row later.
+   */
   private NextRow kept(@Nullable Entry stored) {
     RowVersion version = Entry.versionOf(stored);
     boolean needsWriteBack =

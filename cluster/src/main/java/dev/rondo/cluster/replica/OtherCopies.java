@@ -6,7 +6,7 @@ import dev.rondo.storage.key.Key;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the other replicas have of this node's keys. Thread-safe. */
+/** The other replicas' copies of this node's keys. Thread-safe. */
 public interface OtherCopies {
   /** There are no other replicas. */
   OtherCopies NONE =
@@ -26,7 +26,7 @@ public interface OtherCopies {
    * The merged copies of a key.
    *
    * @param merged all small copies merged; null when there is none
-   * @param large the other copies
+   * @param large the large copies, which are read in ranges
    * @param everywhere whether every replica that can read its row has one
    */
   record Found(@Nullable Entry merged, List<RangeSource> large, boolean everywhere) {}

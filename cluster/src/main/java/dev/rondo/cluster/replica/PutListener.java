@@ -88,7 +88,10 @@ public interface PutListener {
    */
   boolean isListening();
 
-  /** As {@link #isListening}, for one change; the entry is null if none is left. */
+  /**
+   * Whether one particular change is wanted; by default {@link #isListening}. The entry is null if
+   * the change leaves no row.
+   */
   default boolean wants(@Nullable Entry written) {
     return isListening();
   }
@@ -126,7 +129,9 @@ public interface PutListener {
    */
   default void changed(Key key, long origin) {}
 
-  /** As {@link #changed(Key, long)}, with the new entry; null if none is left. */
+  /**
+   * Reports a change like {@link #changed(Key, long)}, with the new entry; null if no row is left.
+   */
   default void changed(Key key, long origin, @Nullable Entry entry) {
     changed(key, origin);
   }

@@ -37,7 +37,10 @@ final class RangeMerge {
   /** How often a copy that is being written is compared again. */
   private static final int MAX_ROUNDS = 5;
 
-  /** A newer copy that is so many times smaller is fetched rather than made from the old one. */
+  /**
+   * A newer copy that is smaller than the old one by this factor is fetched whole, rather than
+   * built from the old one.
+   */
   private static final int SHRUNK = 8;
 
   private static final Entry ABSENT = StoredRow.ABSENT.entry();
@@ -56,14 +59,16 @@ final class RangeMerge {
   /** What was merged into the draft so far. */
   private Entry built = ABSENT;
 
-  /** What the row must have seen at the end. */
+  /** The version that the row must cover when the merge ends. */
   private RowVersion wanted = RowVersion.EMPTY;
 
   /** The row's version in the last round. */
   private RowVersion compared = RowVersion.EMPTY;
 
   /**
-   * @param liveUpTo as in {@link EntryMerge}
+   * Prepares the merge.
+   *
+   * @param liveUpTo see {@link EntryMerge}
    * @param done receives whether the row has changed
    */
   RangeMerge(Replica replica, Key key, long liveUpTo, Completion<Boolean> done) {
@@ -77,13 +82,18 @@ final class RangeMerge {
     this.source = own;
   }
 
-  /** Merges a copy that has seen some writes, unless this node's has seen them, too. */
+  /**
+   * Merges another copy with the version {@code seen}, unless this node's copy already covers it.
+   */
   void start(RangeSource other, RowVersion seen) {
     wanted = seen;
     compare(other, 1);
   }
 
-  /** A tombstone with the version of a live entry was made by a fast clock. */
+  /**
+   * Whether this node's entry needs nothing of a version. A tombstone with exactly that version
+   * does need it, because a fast clock may have expired a live entry.
+   */
   private static boolean hasAll(Entry mine, RowVersion wanted) {
     return mine.version().covers(wanted) && !(mine.isTombstone() && mine.version().equals(wanted));
   }
@@ -97,11 +107,11 @@ final class RangeMerge {
     }
   }
 
-  // In memory.
+  // The merge in memory.
 
   /**
-   * Late deltas may change the row in each round. Those that bring it nearer to the wanted version
-   * are finite, so the limit of rounds does not apply to them.
+   * Begins a round of comparison. Late deltas may change the row in each round. Only finitely many
+   * bring it nearer to the wanted version, so the limit of rounds does not apply to those.
    */
   private void compare(RangeSource other, int round) {
     replica.stored(
@@ -184,7 +194,7 @@ final class RangeMerge {
                 }));
   }
 
-  /** Replaces the row, unless it has seen a write meanwhile that the result misses. */
+  /** Replaces the row, unless it has seen a write meanwhile that the result lacks. */
   private void install(Entry result, Runnable again) {
     EntryMerge merge =
         new EntryMerge(
@@ -210,7 +220,7 @@ final class RangeMerge {
                 }));
   }
 
-  // On the disk.
+  // The merge into a draft on the disk.
 
   private void build(RangeSource other, boolean needsMine) {
     own.close();
@@ -221,7 +231,10 @@ final class RangeMerge {
     }
   }
 
-  /** A long round leaves many new writes; the rest must be small enough for the memory. */
+  /**
+   * Merges the other copy into the draft in rounds. Many writes arrive during a long round, so it
+   * repeats until a round's changes fit in memory, or the rounds are used up.
+   */
   private void catchUp(RangeSource other, int round) {
     addToDraft(
         other,
@@ -245,9 +258,9 @@ final class RangeMerge {
                 built,
                 () -> {
                   if (round > 1) {
-                    // this node's clients would always be one write ahead
+                    // without a key lock, this node's clients would always be one write ahead
                     locks = locks.isEmpty() ? Lists.map(replica.allLocks(), KeyLocks::open) : locks;
-                    // another merge may have had it in the round before
+                    // another merge may have held the key's lock in the previous round
                     locks.forEach(lock -> lock.add(List.of(key)));
                   }
                   addToDraft(own, bytes -> attach(round + 1));
@@ -260,7 +273,9 @@ final class RangeMerge {
   }
 
   /**
-   * @param next receives the weight of what has changed
+   * Merges a copy into the draft.
+   *
+   * @param next receives the weight of what has changed, in bytes
    */
   private void addToDraft(RangeSource copy, LongConsumer next) {
     if (draft == null) {

@@ -17,15 +17,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs a few {@link RangeMerge}s at a time, because each needs memory, and one for each key,
  * because the next one usually finds nothing left to do. A far merge, from another data centre,
- * takes many slow round trips. It runs beside the near merge of its key, which a read at a LOCAL
- * level may need. Thread-safe.
+ * takes many slow round trips. It runs concurrently with the near merge of its key, which a read at
+ * a LOCAL level may need. Thread-safe.
  */
 final class RangeMergeQueue {
   static final int MAX_RUNNING = 4;
   static final int MAX_WAITING_PER_KEY = 32;
   private static final int MAX_WAITING = 4096;
 
-  /** The merges that wait for each other. */
+  /** Identifies the merges that run one after the other. */
   record Line(Key key, boolean isFar) {}
 
   private record Task(

@@ -14,7 +14,10 @@ public interface RangeSource {
    */
   void open(Completion<Entry> done);
 
-  /** As {@link dev.rondo.storage.entry.RangeReader#answer}, of the snapshot. */
+  /**
+   * Answers range requests from the snapshot; see {@link
+   * dev.rondo.storage.entry.RangeReader#answer}.
+   */
   default void read(List<ElementRange> asked, Completion<List<ElementRange>> done) {
     done.failure(new IllegalStateException("the entry is loaded"));
   }

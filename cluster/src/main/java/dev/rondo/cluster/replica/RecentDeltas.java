@@ -28,15 +28,17 @@ public final class RecentDeltas {
   private static final int OVERHEAD_BYTES = 200;
 
   /**
-   * The <i>tail</i> of a key is its latest changes: so many, or as many as have {@link
-   * #TAIL_BYTES}. Each write that a replica cannot use may decode it, on an event loop.
+   * The minimum length of a key's <i>tail</i>. The tail is the key's latest changes: this many, or
+   * more until they reach {@link #TAIL_BYTES}. It is short because each write that a replica cannot
+   * use may decode it on an event loop.
    */
   private static final int MIN_TAIL_CHANGES = 32;
 
   private static final long TAIL_BYTES = 128 << 10;
 
   /**
-   * A replica applies a delta at once, under the key's lock, and each element may need new pages.
+   * The most elements in one part, because a replica applies a delta in one step under the key's
+   * lock, and each element may need new pages.
    */
   private static final int MAX_PART_ELEMENTS = 512;
 
@@ -45,7 +47,7 @@ public final class RecentDeltas {
   @GuardedBy("this")
   private final Map<Key, Chain> byKey = new HashMap<>();
 
-  /** Has the changes with the numbers from {@link #oldest} to before {@link #next}. */
+  /** The ring buffer of the changes numbered from {@link #oldest} to {@link #next}, exclusive. */
   @GuardedBy("this")
   private final @Nullable Link[] ring;
 
@@ -80,7 +82,7 @@ public final class RecentDeltas {
   }
 
   /**
-   * An entry of this node has changed.
+   * Records a change of one of this node's entries.
    *
    * @param entryBytes the size of the entry
    */
@@ -90,7 +92,7 @@ public final class RecentDeltas {
     }
   }
 
-  /** The same for an encoded delta, which must not be changed. */
+  /** Records a change that is already encoded. The caller must not modify the array afterwards. */
   public void add(Key key, byte[] delta, long entryBytes) {
     int size = OVERHEAD_BYTES + delta.length;
     if (entryBytes < MIN_ENTRY_BYTES || size > maxBytes / 4) {
@@ -148,7 +150,7 @@ public final class RecentDeltas {
     return byKey.containsKey(key);
   }
 
-  /** Whether a copy misses known changes before the tail, so that it needs {@link #partsSince}. */
+  /** Whether a copy lacks known changes before the tail, so that it needs {@link #partsSince}. */
   public boolean isFarBehind(Key key, RowVersion seen) {
     Changes tail = changesOf(key, TAIL_BYTES);
     return tail.hasEarlier() && tail.beginAfter(seen);

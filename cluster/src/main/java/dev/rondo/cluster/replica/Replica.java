@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>On a single node a deleted row is purged at once, because no other replica could restore it.
  */
 public final class Replica {
-  /** For some seconds of changes of large collections. */
+  /** The memory for recent deltas, which covers a few seconds of changes to large collections. */
   private static final long RECENT_BYTES = 8 << 20;
 
   private static final long HEAVY_BYTES = 4 << 20;
@@ -222,7 +222,7 @@ public final class Replica {
     return eventQueue;
   }
 
-  /** Whether the events of a key are wanted. */
+  /** Whether a listener wants the keyspace events of a key. */
   boolean isObserved(Key key) {
     return events.isListening() && !key.isHidden();
   }
@@ -241,7 +241,7 @@ public final class Replica {
     return expiryDoubt;
   }
 
-  /** From now on, the ages of rows are kept. */
+  /** Sets the tracker of row ages, which are recorded from now on. */
   public void ages(RowAges kept) {
     ages = kept;
   }
@@ -250,7 +250,7 @@ public final class Replica {
     return ages;
   }
 
-  /** What requests have to pass first; usually null. */
+  /** Returns the barrier that requests must pass first; usually null. */
   public @Nullable RequestBarrier barrier() {
     return barrier.get();
   }
@@ -260,7 +260,7 @@ public final class Replica {
     barrier = source;
   }
 
-  /** Null unless a flush is unfinished. */
+  /** Returns the barrier of an unfinished flush; null if there is none. */
   public @Nullable FlushBarrier flushBarrier() {
     return flushBarrier;
   }
@@ -278,7 +278,10 @@ public final class Replica {
     }
   }
 
-  /** To be called with the key's lock, for each write that is about to be stored. */
+  /**
+   * Updates the row's age and the flush barrier. Must be called under the key's lock for each write
+   * that is about to be stored.
+   */
   void stores(Key key, RowWrite<?> write) {
     if (write.changes()) {
       ages.reset(key);
@@ -309,19 +312,23 @@ public final class Replica {
   }
 
   /**
-   * Brings a row into memory for a write that waits for its turn, and that will report a failure.
+   * Loads a row into memory for a write that waits for its turn. Failures are ignored, because the
+   * write reports them itself.
    */
   public void preload(Key key, boolean needsElements) {
     store.read(key, needsElements, Completions.<@Nullable Entry>of(entry -> {}, cause -> {}));
   }
 
-  /** As {@link #stored}, but fails when the row cannot be read. Used to answer other replicas. */
+  /**
+   * Reads a key like {@link #stored}, but fails instead of recovering an unreadable row. Used to
+   * answer other replicas.
+   */
   public void storedHere(Key key, boolean needsElements, Completion<@Nullable Entry> done) {
     store.read(key, needsElements, done);
   }
 
   /**
-   * Runs work on a value at once, or on a thread of the store if it would stop an event loop.
+   * Runs work on a value at once, or on a thread of the store if it would stall an event loop.
    *
    * @param failed receives the failure if the work cannot run there; otherwise the work reports its
    *     own end
@@ -348,7 +355,7 @@ public final class Replica {
 
   /**
    * Runs work whose time grows with a number of keys: at once, or on a thread of the store if it
-   * would stop an event loop or the timers. It also runs at once if no thread takes it.
+   * would stall an event loop or the timers. It also runs at once if no thread takes it.
    */
   public void runByKeys(int keys, Runnable work) {
     if (keys <= Store.MAX_KEYS_ON_LOOP) {
@@ -370,7 +377,10 @@ public final class Replica {
         });
   }
 
-  /** A completion that continues as in {@link #runByKeys}. */
+  /**
+   * Wraps a completion so that it runs on a thread of the store if there are many keys; see {@link
+   * #runByKeys}.
+   */
   public Completion<Done> continuingByKeys(int keys, Completion<Done> done) {
     return keys <= Store.MAX_KEYS_ON_LOOP
         ? done

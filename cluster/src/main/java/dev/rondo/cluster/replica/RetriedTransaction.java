@@ -20,7 +20,10 @@ public final class RetriedTransaction {
   private final Rows rows;
   private final Set<Key> used = new HashSet<>();
 
-  /** The updated rows as they were: at first, and in a batch before each update. */
+  /**
+   * The earlier states of each updated row: the one before the transaction, and in a batch the one
+   * before each update.
+   */
   private final Map<Key, List<Optional<Entry>>> before = new HashMap<>();
 
   /** The rows as the transaction sees them. */

@@ -9,16 +9,19 @@ import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 
 /**
- * For how long this node's rows have been unchanged, by its monotonic clock. A reader of several
+ * Tracks how long this node's rows have been unchanged, by its monotonic clock. A reader of several
  * nodes has a snapshot if all its rows are older than the read: {@code cluster/TRANSACTIONS.md},
- * "Snapshot reads". Keys share their cells, so an age may be too low, but never too high.
- * Thread-safe.
+ * "Snapshot reads". Keys are hashed into shared cells, so an age may be too low, but never too
+ * high. Thread-safe.
  */
 public final class RowAges {
   /** For a node that keeps no ages. Its clock stands still, so no row is older than a read. */
   public static final RowAges NONE = new RowAges(() -> 0, now -> 0, 1);
 
-  /** With 10,000 writes per second, 3% of the reads of 50 keys meet a cell younger than 2 ms. */
+  /**
+   * The number of cells. At 10,000 writes per second, 3% of the reads of 50 keys meet a cell
+   * younger than 2 ms.
+   */
   private static final int CELLS = 1 << 15;
 
   private static final long OFFSET_ACCURACY_NANOS = 1_000_000;
@@ -46,7 +49,8 @@ public final class RowAges {
   }
 
   /**
-   * To be called before readers can get a new version: when it is stored, and when it is confirmed.
+   * Resets the age of a row. Must be called before readers can get a new version: when it is
+   * stored, and when it is confirmed.
    */
   public void reset(Key key) {
     long now = now();
@@ -55,7 +59,7 @@ public final class RowAges {
     }
   }
 
-  /** The same for all rows. */
+  /** Resets the ages of all rows. */
   void resetAll() {
     allChanged.accumulateAndGet(now(), Math::max);
   }
@@ -70,9 +74,9 @@ public final class RowAges {
   }
 
   /**
-   * Starts to time a read. The result tells whether a row with an age, which any node has reported
-   * since, is older than the read. It allows for clocks whose rates differ by a quarter, and for a
-   * suspension of this machine, in which its monotonic clock stands still.
+   * Starts to time a read. The result tests an age that any node reports later, and is true if that
+   * row was last changed before the read began. It allows for clocks whose rates differ by a
+   * quarter, and for a suspension of this machine, in which its monotonic clock stands still.
    */
   public LongPredicate beginRead() {
     long beganNanos = nanoClock.getAsLong();

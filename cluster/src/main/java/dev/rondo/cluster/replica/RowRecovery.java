@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * that had not seen the lost version would lose against it, or restore what it had deleted.
  * Thread-safe.
  *
- * <p>So the key is unavailable while another of its replicas is unreachable. Nothing about damage
- * is stored: after a restart the bytes show it again.
+ * <p>So the key is unavailable while another of its replicas is unreachable. Corruption is not
+ * recorded: after a restart, reading the row detects it again.
  */
 final class RowRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(RowRecovery.class);
@@ -35,7 +35,7 @@ final class RowRecovery {
   /** How many known rows are recovered at a time. */
   private static final int WIDTH = 16;
 
-  /** Not that of other merges, which may wait for a recovery. */
+  /** A queue apart from that of other range merges, because those may be waiting for a recovery. */
   private final RangeMergeQueue rebuilds = new RangeMergeQueue();
 
   private final Replica replica;
@@ -43,7 +43,10 @@ final class RowRecovery {
   private final HybridClock clock;
   private final Set<Key> inProgress = ConcurrentHashMap.newKeySet();
 
-  /** The known rows take turns, so that those which stay on the store's list hold up no others. */
+  /**
+   * The unreadable rows in round-robin order, so that rows that cannot be recovered yet block no
+   * others.
+   */
   private final Queue<Key> turns = new ConcurrentLinkedQueue<>();
 
   private volatile OtherCopies others = OtherCopies.NONE;
@@ -150,7 +153,7 @@ final class RowRecovery {
 
   private void rebuild(Key key, Found found, Completion<Boolean> done) {
     if (!store.unreadable().contains(key)) {
-      done.success(false); // by the rebuild for which this one has waited
+      done.success(false); // recovered by the rebuild for which this one has waited
       return;
     }
     List<RangeSource> copies = new ArrayList<>(found.large());

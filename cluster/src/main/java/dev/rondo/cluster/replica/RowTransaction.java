@@ -33,7 +33,7 @@ final class RowTransaction<T extends @Nullable Object>
   private @Nullable Attempt last;
   private boolean isRestartable;
 
-  /** Its element of the {@link EventQueue}; null if it has no events. */
+  /** The transaction's element in the {@link EventQueue}; null if it has no events. */
   private @Nullable Runnable publication;
 
   /**

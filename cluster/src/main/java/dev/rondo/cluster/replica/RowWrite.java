@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A subclass makes the new version, under the key's lock. The later steps only read this object:
  * {@link SingleWrite} or {@link RowTransaction} notifies listeners, and then the coordinator
- * replicates. The store may apply a write more than once; it describes the last time.
+ * replicates. The store may apply a write more than once; this object describes the last
+ * application.
  *
  * @param <T> the type of the result
  */
@@ -25,7 +26,7 @@ public abstract class RowWrite<T extends @Nullable Object> implements Mutation<T
   /** The time that decides what has expired, in milliseconds since 1970. */
   final long nowMillis;
 
-  /** Whether its events are wanted. */
+  /** Whether a listener wants the write's keyspace events. */
   final boolean observed;
 
   private @Nullable Entry before;
@@ -77,14 +78,16 @@ public abstract class RowWrite<T extends @Nullable Object> implements Mutation<T
   }
 
   /**
-   * As {@link #computeOutcome}, with only the {@link HeadFields} of an entry; null if they are not
-   * enough.
+   * Computes the outcome from only the {@link HeadFields} of an entry; null if the body is needed.
    */
   @Nullable Outcome<T> computeOutcomeFromHead(Entry head) {
     return null;
   }
 
-  /** As {@link #apply}, by {@link #computeOutcomeFromHead}. */
+  /**
+   * Applies the write to a row's head with {@link #computeOutcomeFromHead}; null if the body is
+   * needed.
+   */
   final @Nullable Outcome<T> applyToHead(Entry head) {
     outcome = computeOutcomeFromHead(head);
     before = head;
@@ -123,12 +126,12 @@ public abstract class RowWrite<T extends @Nullable Object> implements Mutation<T
     return outcome().result();
   }
 
-  /** The reply instead of the result; null for none. */
+  /** Returns the error that replaces the result as the reply; null for none. */
   public @Nullable RefusedException refusal() {
     return null;
   }
 
-  /** The version of the entry that it was applied to; empty if there was none. */
+  /** The version of the entry that the write was applied to; empty if there was none. */
   public final RowVersion basis() {
     return Entry.versionOf(before);
   }
@@ -175,12 +178,12 @@ public abstract class RowWrite<T extends @Nullable Object> implements Mutation<T
     return before != null && after != null && after.isWriteBackOf(before);
   }
 
-  /** Whether it is a write-back for a reply (rule 5), and not one that changes a write intent. */
+  /** Whether the write is a write-back for a reply (rule 5), and not a change of a write intent. */
   public boolean isWriteBackForReply() {
     return false;
   }
 
-  /** Whether its only change is a note for the undo of a flush. */
+  /** Whether the write's only change is a note for the undo of a flush. */
   boolean onlyNotes() {
     return false;
   }

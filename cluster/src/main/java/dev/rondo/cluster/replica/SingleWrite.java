@@ -9,8 +9,8 @@ import dev.rondo.storage.store.Mutation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a {@link RowWrite} outside a transaction through its steps. Under the key's lock it gets
- * its version and its delta. Once it is stored, listeners are notified, and then the caller.
+ * Runs a {@link RowWrite} outside a transaction. Under the key's lock the write gets its version
+ * and its delta. Once it is stored, listeners are notified, and then the caller.
  *
  * <p>A change of fields is first tried with the row's head, and retried if it needs the body.
  *
@@ -24,7 +24,10 @@ class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Completion
     LOCAL,
     /** A client's write that is sent to other replicas, and so needs a delta. */
     REPLICATED,
-    /** As REPLICATED, for a reader. It changes nothing, so it does not wait for locks. */
+    /**
+     * A reader's write-back, which is sent to other replicas. It changes nothing that clients see,
+     * so it does not wait for key locks.
+     */
     WRITE_BACK,
 
     /** Another replica's write; it does not wait for locks. */
@@ -41,17 +44,19 @@ class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Completion
   private boolean notifies;
   private boolean recovered;
 
-  /** Its element of the {@link EventQueue}; null if it has no events. */
+  /** The write's element in the {@link EventQueue}; null if it has no events. */
   private @Nullable Runnable publication;
 
-  /** Whether this attempt does without the row's body. */
+  /** Whether this attempt uses only the row's head. */
   private boolean usesHead;
 
-  /** Whether it has found that it needs the body, and has done nothing. */
+  /** Whether the last attempt has done nothing because it needs the row's body. */
   private boolean missesBody;
 
   /**
-   * @param locks of the write's scope, if its kind waits for locks
+   * Prepares the write.
+   *
+   * @param locks the key locks of the write's scope; used if its kind waits for locks
    * @param origin the client, as in {@link PutListener#changed}
    */
   SingleWrite(
@@ -91,7 +96,10 @@ class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Completion
     return write.keepsContents();
   }
 
-  /** Listeners and other replicas would use the entry later, or read before the caller does. */
+  /**
+   * Only an unobserved local write may borrow the entry. Listeners and replication would use the
+   * entry later, or read before the caller does.
+   */
   @Override
   public boolean borrows() {
     return kind == Kind.LOCAL && !write.observed && done.borrows();
@@ -185,7 +193,7 @@ class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Completion
     }
   }
 
-  /** The write has failed, and does not start again by itself. */
+  /** Reports a failure that this class does not retry. A subclass may retry it. */
   void fail(Throwable cause) {
     done.failure(cause);
   }

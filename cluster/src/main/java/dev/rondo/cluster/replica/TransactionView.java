@@ -98,7 +98,7 @@ final class TransactionView implements Transaction.View {
       result = run(work);
     } catch (RefusedException refused) {
       if (all.hasEffect()) {
-        throw refused; // which undoes the changes
+        throw refused; // throwing undoes the changes
       }
       refusal = refused;
     }
@@ -131,7 +131,10 @@ final class TransactionView implements Transaction.View {
             attempt.isObserved());
   }
 
-  /** Does the work again, and abandons it at its end if that could undo what others wrote. */
+  /**
+   * Runs work of which another attempt may have run, and abandons it at its end if it could undo
+   * what others wrote.
+   */
   private <R extends @Nullable Object> R retry(Transaction<R> work, RetryGuard retryGuard) {
     RetriedTransaction retry =
         new RetriedTransaction(key -> replica.writes().forKey(retryGuard, key), rows::read);
@@ -156,7 +159,10 @@ final class TransactionView implements Transaction.View {
     return result;
   }
 
-  /** Commands in EXEC turn failures into replies, so the work continues. */
+  /**
+   * Records the use of a key, and notes a key lock as the obstacle. It does not throw, because
+   * commands in EXEC turn failures into replies and continue.
+   */
   private void check(Key key, boolean changes) {
     if (retried != null) {
       retried.uses(key);
@@ -230,7 +236,7 @@ final class TransactionView implements Transaction.View {
     try {
       result = attempt.write(key, write);
     } catch (LeaseEndedException | ExpiryDoubt.DisputedException ended) {
-      obstacle = ended; // EXEC would go on, and apply a part of its commands
+      obstacle = ended; // EXEC would otherwise continue, and apply only some of its commands
       throw ended;
     }
     check(key, write.hasEffect());

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Tells from an effect what the undo of a flush must not restore. Pure. */
+/** Derives from an effect what the undo of a flush must not restore. Pure. */
 final class UndoRemovals {
   private UndoRemovals() {}
 
@@ -30,12 +30,18 @@ final class UndoRemovals {
     return replaces(effect, nowMillis) ? notes.replaced() : notes;
   }
 
-  /** The elements of the other types have positions, which later writes have used again. */
+  /**
+   * Whether flushed elements of a type can be merged with later ones. The elements of the other
+   * types have positions, which later writes have reused.
+   */
   private static boolean isMergeable(DataType type) {
     return type == DataType.HASH || type == DataType.SET || type == DataType.SORTED_SET;
   }
 
-  /** A string needs no note while it exists, and its tombstone shows that it has expired. */
+  /**
+   * Whether an effect needs a note that it has replaced the whole key. A string needs none while it
+   * exists, and its tombstone shows that it has expired.
+   */
   private static boolean replaces(Change.Effect effect, long nowMillis) {
     return effect instanceof Change.Delete
         || effect instanceof Change.PutCollection

@@ -37,7 +37,7 @@ public final class UndoWindow {
     this.isSingle = isSingle;
   }
 
-  /** To be called before a member of a cluster serves. */
+  /** Sets the state of the cluster. Must be called before a member serves requests. */
   public void follow(Cluster state) {
     cluster = state;
   }

@@ -51,7 +51,7 @@ public final class VersionWriter {
     start(SingleWrite.Kind.REPLICATED, key, update, permit, done);
   }
 
-  /** As {@link #apply}, for a reader: only writes the row back, if that is needed. */
+  /** Writes a row back for a reader, if that is needed. The permit works as in {@link #apply}. */
   public void writeBack(Key key, WritePermit permit, Completion<RowWrite<Boolean>> done) {
     start(SingleWrite.Kind.WRITE_BACK, key, UNCHANGED, permit, done);
   }
@@ -108,7 +108,10 @@ public final class VersionWriter {
     transactReplicated(keys, work, permit, ChangeGuard.NONE, done);
   }
 
-  /** As {@link #applyAll}, with all keys; nothing else changes meanwhile. */
+  /**
+   * Runs a transaction like {@link #applyAll}, but locks all keys, so nothing else changes
+   * meanwhile.
+   */
   public <T extends @Nullable Object> void applyExclusively(
       Transaction<T> work,
       WritePermit permit,
@@ -184,7 +187,7 @@ public final class VersionWriter {
     return WriteChecks.of(replica.expiryDoubt(), other == null ? null : forKey(other, key));
   }
 
-  /** Another attempt, as far as it concerns one key. */
+  /** Returns a copy of a retry guard that also checks the last flush of a key's database. */
   public RetryGuard forKey(RetryGuard other, Key key) {
     return new RetryGuard(
         other.since(),
@@ -194,10 +197,11 @@ public final class VersionWriter {
   }
 
   /**
-   * The other attempt of a write that is about to run; null if that cannot have run. A retry may
-   * run on another coordinator, or overtake its first attempt on another way to this node.
+   * Returns the guard that a write must check, or null if its other attempt cannot have run. A
+   * retry may run on another coordinator, or reach this node before its first attempt by another
+   * route.
    *
-   * @param heldSince as {@link WritePermit#since}
+   * @param heldSince see {@link WritePermit#since}
    */
   public @Nullable RetryGuard toCheck(@Nullable RetryGuard other, long heldSince) {
     if (other == null) {

@@ -33,10 +33,10 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
   private final WriteChecks checks;
   private final boolean isOnlyCopy;
 
-  /** The result of the last time that the store has applied the write. */
+  /** The result of the latest application of the write by the store. */
   private @Nullable Applied applied;
 
-  /** What the command wants, or the error that is its reply. */
+  /** The change that the command asks for, or the error that is its reply. */
   private record Decision<T extends @Nullable Object>(
       Change<T> change, @Nullable RefusedException refusal) {}
 
@@ -75,7 +75,10 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     return finish(stored, current, decision, WriteNotes.addedTo(next, stored, effect, rows));
   }
 
-  /** Other fields that have expired stay, and the sweeper removes and publishes them. */
+  /**
+   * Whether an update of some fields may be tried on the row's head alone. Other expired fields
+   * then stay, and the sweeper removes them and publishes their events.
+   */
   @Override
   boolean mayUseHead() {
     return !update.fields().isEmpty()
@@ -188,7 +191,10 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
     return update.needsElements() || checks.retryGuard() != null || sumsCounters();
   }
 
-  /** SET and DEL of a counter have to know what they reset. */
+  /**
+   * Whether the key's increments add up between regions. SET and DEL then need the contents, to
+   * know which increments they reset.
+   */
   private boolean sumsCounters() {
     return entries.versioning().generations().sumsCounters(entries.key());
   }

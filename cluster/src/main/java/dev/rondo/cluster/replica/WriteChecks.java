@@ -27,12 +27,18 @@ record WriteChecks(
         : new WriteChecks(doubt, guard, guard != null && !guard.isLater(), false, false);
   }
 
-  /** The checks of a write outside a transaction that other replicas receive. */
+  /**
+   * Returns the checks of a replicated write outside a transaction. {@code stops} sets {@code
+   * stopsAtIntent}.
+   */
   WriteChecks replicated(boolean stops) {
     return new WriteChecks(doubt, retryGuard, isRetry, stops, true);
   }
 
-  /** The checks of a write in a transaction, which guards its retry itself. */
+  /**
+   * Returns the checks of a write in a transaction, which checks its own retry guard. {@code
+   * retries} sets {@code isRetry}.
+   */
   WriteChecks inRetry(boolean retries) {
     return new WriteChecks(doubt, retryGuard, retries, stopsAtIntent, keepsRefusal);
   }

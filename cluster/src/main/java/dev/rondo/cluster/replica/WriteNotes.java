@@ -14,13 +14,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a write adds to its row for features that most writes do not meet: several regions, weak
- * writes beside a transaction, and a flush that can be undone.
+ * What a write adds to its row for features that most writes do not involve: several regions, weak
+ * writes concurrent with a transaction, and a flush that can be undone.
  */
 final class WriteNotes {
   private WriteNotes() {}
 
-  /** The effect to apply. That of a transaction yields if another region has deleted the key. */
+  /**
+   * Returns the effect to apply. A transaction's effect that depends on the key is dropped if
+   * another region has deleted the key.
+   */
   static Change.Effect effectOn(@Nullable Entry stored, Change.Effect effect, NewEntries write) {
     if (!(effect instanceof Change.Concurrent late)) {
       return effect;
@@ -38,7 +41,7 @@ final class WriteNotes {
         : late.effect();
   }
 
-  /** The row that an effect has made of the stored one, with its notes. */
+  /** Adds the notes to the row that an effect has produced from the stored row. */
   static NextRow addedTo(
       NextRow next, @Nullable Entry stored, Change.Effect effect, NextRows rows) {
     NewEntries write = rows.entries();
@@ -58,6 +61,8 @@ final class WriteNotes {
   }
 
   /**
+   * Adds the generations and counter tallies by which regions merge the row.
+   *
    * @param late the effect if it was decided on an earlier version; otherwise null
    */
   private static NextRow withGenerations(
@@ -107,8 +112,10 @@ final class WriteNotes {
   }
 
   /**
+   * Classifies an effect for the merge between regions.
+   *
    * @param leavesNothing whether the key is absent afterwards
-   * @param counts whether increments merge as such
+   * @param counts whether increments add up between regions
    */
   private static Kind kindOf(Change.Effect effect, boolean leavesNothing, boolean counts) {
     if (effect instanceof Change.Delete delete && delete.isEviction()) {
