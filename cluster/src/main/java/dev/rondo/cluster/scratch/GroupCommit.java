@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Transactions on a busy key that share one commit. The followers run in turn on the view of the
- * leader, and this completion gives all members the outcome. None of them was answered before
- * another began, so any order is right.
+ * leader, and this completion gives all members the outcome. No member was answered before another
+ * began, so any order is linearizable.
  *
- * <p>A {@link Runner} has the queue and the threads: one for MULTI blocks, and one for scripts. One
- * thread at a time.
+ * <p>A {@link Runner} has the queue and the threads; there is one for MULTI blocks, and one for
+ * scripts. Used by one thread at a time.
  */
 public final class GroupCommit<M extends GroupCommit.Member> implements Completion<Done> {
   public static final int MAX_MEMBERS = 64;
@@ -28,8 +28,8 @@ public final class GroupCommit<M extends GroupCommit.Member> implements Completi
   private static final long FULL_BYTES = 1 << 20;
 
   /**
-   * Far below the limit of a transaction record, so that a group commits in the same mode as its
-   * members.
+   * The most bytes that a group may write. It is far below the limit of a transaction record, so
+   * that a group commits in the same mode as its members would alone.
    */
   private static final long MAX_BYTES = 2 * FULL_BYTES;
 
@@ -37,7 +37,7 @@ public final class GroupCommit<M extends GroupCommit.Member> implements Completi
   public interface Member {
     Fence fence();
 
-    /** Delivers the result of its last run. */
+    /** Delivers the result of the member's last run. */
     void succeed();
 
     void fail(Throwable cause);
@@ -50,15 +50,17 @@ public final class GroupCommit<M extends GroupCommit.Member> implements Completi
       return true;
     }
 
-    /** Runs a follower; returns false if it has not reached its end. */
+    /** Runs a follower; returns false if it did not run to completion. */
     boolean follow(M follower, Transaction.View view);
 
-    /** Whether each member would meet a failure alone, too. */
+    /** Whether every member would meet this failure when running alone, too. */
     default boolean concernsAll(Throwable cause) {
       return false;
     }
 
-    /** Gives each member a transaction of its own. That of the group has changed nothing. */
+    /**
+     * Runs each member in a transaction of its own. The group's transaction has changed nothing.
+     */
     void runAlone(M leader, List<M> followers);
   }
 
@@ -77,7 +79,10 @@ public final class GroupCommit<M extends GroupCommit.Member> implements Completi
     }
   }
 
-  /** A sender that does not answer must not hold up the members of other senders. */
+  /**
+   * Splits the group if a fence cannot be confirmed, so that a sender that does not answer delays
+   * no members of other senders.
+   */
   private record GroupFence(Fence all) implements Fence {
     @Override
     public void check() {
@@ -96,11 +101,11 @@ public final class GroupCommit<M extends GroupCommit.Member> implements Completi
   private final Queue<M> candidates;
 
   /**
-   * To be called before the keys are read: a transaction that arrives later must not see older
-   * versions, nor an earlier time.
+   * Creates a group. This must happen before the keys are read, because a transaction that arrives
+   * later must see neither older versions nor an earlier time.
    *
-   * @param followers are members from the start
-   * @param candidates stay in their queue until the group has room for them
+   * @param followers the transactions that are members from the start
+   * @param candidates the transactions that stay in their queue until the group has room for them
    */
   public GroupCommit(Runner<M> runner, M leader, List<M> followers, List<M> candidates) {
     this.runner = runner;
@@ -112,7 +117,7 @@ public final class GroupCommit<M extends GroupCommit.Member> implements Completi
   /**
    * Runs the followers, and then the candidates that fit, on a view where the leader has run.
    *
-   * @return false if one has not reached its end, so that the view must be discarded
+   * @return false if one did not run to completion, so that the view must be discarded
    * @throws SplitException if the group has written too much
    */
   public boolean runFollowers(Transaction.View view) {
@@ -180,7 +185,8 @@ public final class GroupCommit<M extends GroupCommit.Member> implements Completi
   }
 
   /**
-   * One member may be the cause. So if nothing was applied, each gets the result of its own run.
+   * Fails all members, or reruns them separately if nothing was applied, because a single member
+   * may have caused the failure.
    */
   @Override
   public void failure(Throwable cause) {

@@ -28,7 +28,7 @@ public final class LocalTransaction implements OpenTransaction {
   private final Transaction<?> work;
   private final Host host;
 
-  /** The declared keys at one moment, until a view takes them. */
+  /** A snapshot of the declared keys. Each row stays here until a view takes it. */
   private final Map<Key, Held> snapshot = new HashMap<>();
 
   private long nowMillis;
@@ -36,7 +36,7 @@ public final class LocalTransaction implements OpenTransaction {
   private boolean hasReadMore;
   private int conflicts;
 
-  /** The keys of all attempts, from the second attempt on. */
+  /** The lock on the keys of all attempts; null until the first conflict. */
   private KeyLocks.@Nullable KeyLock lock;
 
   private LocalTransaction(
@@ -54,7 +54,7 @@ public final class LocalTransaction implements OpenTransaction {
     this.host = host;
   }
 
-  /** Makes those of a node. */
+  /** Returns the factory of the transactions on a single node. */
   public static Factory of(Replica replica) {
     return (keyspace, keys, consistency, work, host) ->
         new LocalTransaction(replica, keyspace, keys, consistency, work, host);
@@ -67,7 +67,7 @@ public final class LocalTransaction implements OpenTransaction {
     hasReadMore = false;
     Transaction<Done> read =
         locked -> {
-          dropSnapshot(); // it runs again after a row was recovered
+          dropSnapshot(); // this function runs again after a row was recovered
           declared.forEach(key -> snapshot.put(key, locked.hold(key)));
           nowMillis = locked.nowMillis();
           return Done.DONE;
@@ -127,7 +127,7 @@ public final class LocalTransaction implements OpenTransaction {
     done.success(isApplied ? Outcome.ENDED : Outcome.RUN_AGAIN);
   }
 
-  /** Here no failure comes from the attempt itself. */
+  /** Ends at once, because on a single node the attempt itself causes no failure of the work. */
   @Override
   public void validate(Completion<Outcome> done) {
     done.success(Outcome.ENDED);

@@ -12,32 +12,33 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Work that may find its keys as it runs, with all its attempts. Each is {@link #begin}, the work
- * on a {@link #newView}, and {@link #commit}. After a conflict, the next attempt locks its keys, so
- * that other writes wait. One step runs at a time, on any thread.
+ * A transaction whose work may discover its keys as it runs. Each attempt calls {@link #begin},
+ * runs the work on a {@link #newView}, and calls {@link #commit}. After a conflict, the next
+ * attempt locks its keys, so that other writes wait. One step runs at a time, on any thread.
  */
 public interface OpenTransaction extends AutoCloseable {
   /**
-   * An attempt that locks its keys conflicts only with other lock owners, failures and weak writes.
+   * The most conflicts before a transaction fails. An attempt that locks its keys conflicts only
+   * with other lock owners, failures and weak writes.
    */
   int MAX_CONFLICTS = 100;
 
   /** How an attempt has ended. */
   enum Outcome {
-    /** The result of its work is that of the transaction. */
+    /** The result of the attempt's work is the result of the transaction. */
     ENDED,
     /** Nothing was done, and another attempt is needed. */
     RUN_AGAIN
   }
 
-  /** Makes them. */
+  /** Opens transactions. */
   interface Factory {
     /**
-     * Opens one.
+     * Opens a transaction.
      *
-     * @param keyspace is scanned and counted by the work
-     * @param keys those that are known in advance
-     * @param work only describes itself; the caller runs it
+     * @param keyspace the keyspace that the work scans and counts
+     * @param keys the keys that are known in advance
+     * @param work supplies only the transaction's attributes; the caller runs it
      */
     OpenTransaction open(
         Keyspace keyspace, List<Key> keys, Consistency consistency, Transaction<?> work, Host host);
@@ -48,7 +49,10 @@ public interface OpenTransaction extends AutoCloseable {
     /** Runs an operation for the work, and returns its result or throws its failure. */
     <A> A await(Consumer<Completion<A>> operation);
 
-    /** As {@link #await}, for pages of a collection. Several of these may be in flight at once. */
+    /**
+     * Runs an operation like {@link #await} that fetches pages of a collection. Several such
+     * operations may be in flight at once.
+     */
     default void awaitPages(Consumer<Completion<Done>> operation) {
       var unused = await(operation);
     }
@@ -69,7 +73,8 @@ public interface OpenTransaction extends AutoCloseable {
     void committing();
 
     /**
-     * The fence of all commands whose changes the view has, given that of the transaction's work.
+     * Returns the fence of all commands whose changes are in the view. {@code own} is the fence of
+     * the transaction's own work.
      */
     default Fence fence(Fence own) {
       return own;
@@ -79,24 +84,28 @@ public interface OpenTransaction extends AutoCloseable {
   /** Begins an attempt, and reads the keys that are known. */
   void begin(Completion<Done> done);
 
-  /** A view of the attempt without any changes; it ends the view before it. */
+  /** Returns a new view of the attempt without any changes, and closes the previous view. */
   ScratchView newView();
 
   /**
-   * Whether the attempt will end in a conflict, so that its work should stop. To be asked now and
-   * then by work that takes long: keys that were read at different moments may make it loop.
+   * Whether the attempt will end in a conflict, so that its work should stop. Long-running work
+   * should call this periodically, because keys that were read at different moments may make it
+   * loop forever.
    */
   default boolean isDoomed() {
     return false;
   }
 
-  /** Makes the changes of the last view. */
+  /** Commits the changes of the last view. */
   void commit(Completion<Outcome> done);
 
-  /** As {@link #commit}, without the changes: checks that a failure of the work is its result. */
+  /**
+   * Ends the attempt without its changes. It checks that the work has seen a valid state, so that
+   * the work's failure can be the result.
+   */
   void validate(Completion<Outcome> done);
 
-  /** Ends it, and lets other writes continue. */
+  /** Ends the transaction, and lets other writes continue. */
   @Override
   void close();
 

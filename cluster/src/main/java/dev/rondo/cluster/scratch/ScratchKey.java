@@ -31,8 +31,8 @@ final class ScratchKey {
   private static final int BYTES = 300;
 
   /**
-   * What tells the versions of a live entry apart. On a single node a key that was deleted and made
-   * again starts a new clock, so the hybrid times are needed, too.
+   * Distinguishes the versions of a live entry. On a single node, a key that was deleted and
+   * created again starts a new vector clock, so the hybrid times are needed too.
    */
   private record Version(VectorClock clock, long elementsTime, long expiryTime) {
     static @Nullable Version of(@Nullable Entry entry) {
@@ -53,7 +53,10 @@ final class ScratchKey {
   private final boolean mayKeepExpiry;
   private boolean notesDeletion;
 
-  /** The subtotals that the changes may reset; null unless the key's increments merge as such. */
+  /**
+   * The subtotals that the changes may reset; null unless the key's increments add up between
+   * regions.
+   */
   private final @Nullable Set<Subtotal> subtotals;
 
   /** The row that was read, if that is not live. */
@@ -73,7 +76,7 @@ final class ScratchKey {
    * @param notesDeletion whether a deletion is a change even if the key was absent
    * @param isUndoable whether an undo of a flush may add to the key, unless it is replaced
    * @param mayKeepExpiry whether all nodes can decode an effect that leaves the TTL alone
-   * @param sumsCounters whether the key's increments merge as such
+   * @param sumsCounters whether the key's increments add up between regions
    */
   ScratchKey(
       StoreTransaction.Held held,
@@ -140,7 +143,10 @@ final class ScratchKey {
     return entry;
   }
 
-  /** As {@link #entry}, or the tombstone that a new version has to follow. */
+  /**
+   * Returns the entry after the changes, or the tombstone that a new version must follow; null if
+   * there is neither.
+   */
   @Nullable Entry stored() {
     return entry != null ? entry : tombstone;
   }
@@ -201,9 +207,9 @@ final class ScratchKey {
   }
 
   /**
-   * Makes a change.
+   * Adds an effect to the merged change.
    *
-   * @param after what the key holds then; null or a tombstone for nothing
+   * @param after what the key holds afterwards; null or a tombstone for nothing
    * @param addsNotes whether the undo of a flush has to know of it
    */
   void change(Change.Effect effect, @Nullable Entry after, boolean addsNotes) {
@@ -231,8 +237,8 @@ final class ScratchKey {
   }
 
   /**
-   * What removes the key. Edits that have emptied a collection stay edits, because the undo of a
-   * flush restores its other elements, and nothing of a deleted key.
+   * Returns the effect that removes the key. Edits that have emptied a collection stay edits: the
+   * undo of a flush restores the other elements of such a collection, but nothing of a deleted key.
    */
   private Change.Effect emptying(Change.Effect last) {
     return last instanceof Change.Edit edit
@@ -244,8 +250,10 @@ final class ScratchKey {
   }
 
   /**
-   * An edit of an expired key replaces it, because it may be live by another node's clock. The
-   * tombstone of a write has the type STRING, and keeps an expiry that has not ended the key.
+   * Whether an edit of the absent key may merge with the elements that the undo of a flush
+   * restores. An edit of an expired key must replace it instead, because the key may be live by
+   * another node's clock. The tombstone of a write has the type STRING, and keeps an expiry that
+   * has not ended the key.
    */
   private boolean mayMergeWithFlushed() {
     return isUndoable
@@ -307,7 +315,7 @@ final class ScratchKey {
         : effect;
   }
 
-  /** Later edits are added to the copy. */
+  /** Copies edits, because later edits are added to them in place. */
   private ElementEdits copy(ElementEdits edits) {
     return add(edits, new ElementEdits());
   }
@@ -349,7 +357,7 @@ final class ScratchKey {
     return deletes() || contents != null || expiry != null;
   }
 
-  /** What was read, with the merged change. */
+  /** Returns the version that was read, with the merged change as effects. */
   UsedKey used(Key key) {
     List<Change.Effect> effects = new ArrayList<>(1);
     if (deletes()) {

@@ -3,7 +3,7 @@ package dev.rondo.cluster.scratch;
 import dev.rondo.storage.StoreException;
 import java.util.function.LongPredicate;
 
-/** Accounts for one view's changes in the memory that all share. Not thread-safe. */
+/** Accounts for one view's changes in the memory pool that all views share. Not thread-safe. */
 public final class ScratchMemory implements AutoCloseable {
   /** This many bytes are not counted, so that small scripts do not use the shared pool. */
   private static final long FREE_BYTES = 16 << 10;

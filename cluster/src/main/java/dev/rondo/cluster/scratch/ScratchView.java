@@ -39,7 +39,7 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
     /**
      * A key's row, which the view closes.
      *
-     * @param needsElements if not, the entry may be unloaded
+     * @param needsElements if false, the entry may be unloaded
      */
     StoreTransaction.Held read(Key key, boolean needsElements);
   }
@@ -116,19 +116,25 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
     this.events = versions.writes().recorder();
   }
 
-  /** Another attempt of the work may have run; to be called before the work begins. */
+  /**
+   * Sets the guard against another attempt of the work that may have run. Must be called before the
+   * work begins.
+   */
   public void retries(RetryGuard other) {
     retried = new RetriedTransaction(key -> versions.writes().forKey(other, key), this::compared);
   }
 
-  /** An edited tree does not know its changes here, so it counts as different from any other. */
+  /**
+   * Returns a row for the retry check. The changes of an edited tree are not known here, so it is
+   * returned as null, which differs from any other row.
+   */
   private @Nullable Entry compared(Key key) {
     ScratchKey copy = Objects.requireNonNull(keys.get(key));
     Entry stored = copy.stored();
     return stored != null && stored.mayBeTree() && copy.isChanged() ? null : stored;
   }
 
-  /** Does the work. Throws if it {@link #retries}, and could undo what others wrote. */
+  /** Runs the work. After {@link #retries}, it throws if the work could undo what others wrote. */
   public <T extends @Nullable Object> T run(Transaction<T> work) {
     T result = work.run(this);
     if (retried != null) {
@@ -172,12 +178,12 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
   /** Publishes the events, if the changes were made without {@link #apply}. */
   public void publish() {
     if (events != null && !events.isEmpty()) {
-      versions.eventQueue().publish(); // those of earlier changes come first
+      versions.eventQueue().publish(); // the events of earlier changes come first
       events.publish(versions.events());
     }
   }
 
-  /** Whether applying it needs the whole keyspace. */
+  /** Whether applying the changes needs a lock on the whole keyspace. */
   public boolean isExclusive() {
     return !flushed.isEmpty() || !swaps.isEmpty();
   }
@@ -316,7 +322,10 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
     return copy;
   }
 
-  /** The copy of a key for an update. A new expiry keeps the contents, so it needs them. */
+  /**
+   * Returns the copy of a key for an update. An update that sets only the expiry keeps the
+   * contents, so they are loaded for it.
+   */
   private ScratchKey copyFor(Key key, Update<?> update) {
     ScratchKey copy =
         copy(key, update.needsElements() || retried != null || versions.sumsCounters(key));
@@ -388,7 +397,7 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
     }
   }
 
-  /** The time is chosen when the changes are applied. */
+  /** Ignores {@code upTo}, because the flush time is chosen when the changes are applied. */
   @Override
   public void flush(int database, long upTo) {
 
@@ -420,7 +429,10 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
     return before + added.getOrDefault(there, 0L);
   }
 
-  /** A chunk of the real keys, without those deleted here, and at the end with those added here. */
+  /**
+   * Returns a chunk of the real keys without those that this view has deleted. The last chunk also
+   * has the keys that this view has added.
+   */
   @Override
   public ScanChunk scan(int database, long cursor, int maxKeys) {
     int there = outside(database);

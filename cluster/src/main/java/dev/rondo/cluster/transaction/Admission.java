@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how many keys the commands of this node's clients lock at once. With more, they would
- * mostly give way to each other, and locks would end before their writes arrive. A command that
+ * Limits how many keys the commands of this node's clients lock at once. With more, the commands
+ * would mostly abort each other, and locks would end before their writes arrive. A command that
  * waits here has locked nothing, and its deadline has not begun. The limits of the connections
  * bound the queue. Thread-safe.
  */
@@ -33,8 +33,8 @@ public final class Admission {
   }
 
   /**
-   * Starts a command in its turn. A large one counts as a quarter of the limit, so that it stops no
-   * others.
+   * Starts a command in its turn. A command counts as at most a quarter of the limit, so that a
+   * large one does not block all others.
    *
    * @param start receives the completion to be used instead of {@code done}
    */
@@ -55,7 +55,9 @@ public final class Admission {
     startMore();
   }
 
-  /** A loop on one thread, because commands may end at once. */
+  /**
+   * Starts the commands that fit. It loops instead of recursing, because a command may end at once.
+   */
   private void startMore() {
     for (Waiting next = next(false); next != null; next = next(true)) {
       next.start().run();

@@ -18,8 +18,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * One attempt of a transaction towards the leaseholders: it knows where it has keys, and renews and
- * releases them. Thread-safe.
+ * One attempt of a transaction. It tracks the leaseholders at which it holds keys, and renews and
+ * releases those keys. Thread-safe.
  */
 final class Attempt implements AutoCloseable {
   private static final long RENEWAL_MILLIS = Holdings.LIFE_MILLIS / 5;
@@ -31,7 +31,9 @@ final class Attempt implements AutoCloseable {
   private final Leaseholders leaseholders;
   private final Runnable closed;
 
-  /** The keys on each node for which it may have locks, write intents or exported trees. */
+  /**
+   * The keys on each node for which the attempt may have locks, write intents or exported trees.
+   */
   @GuardedBy("this")
   private final Map<NodeId, Set<Key>> holdings = new TreeMap<>();
 
@@ -45,7 +47,9 @@ final class Attempt implements AutoCloseable {
   private long renewalNanos;
 
   /**
-   * @param closed runs when it has released its keys
+   * Begins an attempt.
+   *
+   * @param closed runs when the attempt is closed
    */
   Attempt(
       Timers timers,
@@ -61,7 +65,7 @@ final class Attempt implements AutoCloseable {
     this.renewalNanos = timers.deadlineIn(RENEWAL_MILLIS);
   }
 
-  /** A node has some keys for this attempt, or is about to. */
+  /** Records that a node holds some keys for this attempt, or is about to. */
   void holds(NodeId leaseholder, List<Key> keys) {
     synchronized (this) {
       if (!isClosed) {
@@ -70,16 +74,20 @@ final class Attempt implements AutoCloseable {
       }
     }
     leaseholders.tell(
-        leaseholder, new LeaseholderRequest.Release(lockOwner)); // the first one came too early
+        // the earlier release came too soon
+        leaseholder, new LeaseholderRequest.Release(lockOwner));
   }
 
-  /** Sends a request that releases its keys if it is done. */
+  /** Sends a request whose success releases its keys at the leaseholder. */
   void finish(
       NodeId leaseholder, List<Key> keys, LeaseholderRequest request, Completion<Done> done) {
     finish(leaseholder, keys, request, Fence.NONE, done);
   }
 
-  /** The same behind a fence, which only this node can check. */
+  /**
+   * Sends a request that releases its keys and needs an open fence. Only this node can check the
+   * fence, so a fenced request fails if another node is the leaseholder.
+   */
   void finish(
       NodeId leaseholder,
       List<Key> keys,
@@ -122,7 +130,9 @@ final class Attempt implements AutoCloseable {
     return holdings.isEmpty() ? List.of() : List.copyOf(holdings.keySet());
   }
 
-  /** Renews what it has; called every 10 to 50 ms. */
+  /**
+   * Renews the attempt's holdings at all leaseholders when that is due; called every 10 to 50 ms.
+   */
   void tick(long nowNanos) {
     synchronized (this) {
       if (isClosed || nowNanos - renewalNanos < 0) {
@@ -135,7 +145,7 @@ final class Attempt implements AutoCloseable {
             leaseholder -> leaseholders.tell(leaseholder, new LeaseholderRequest.Renew(lockOwner)));
   }
 
-  /** Keeps it open for one more {@link #close}. */
+  /** Keeps the attempt open until one more call of {@link #close}. */
   synchronized void retain() {
     users++;
   }

@@ -10,12 +10,13 @@ import java.util.function.LongSupplier;
 /**
  * The time at which the work of an attempt runs. Usually that is the present, and the attempt fails
  * if one of its keys expires before the commit. With many keys that could happen to every attempt.
- * So the next one runs at a time in the near future, sets its write intents before that time, and
- * waits for it. It then takes effect exactly at its time.
+ * So the next attempt runs at a time in the near future, sets its write intents before that time,
+ * and waits for it. It then takes effect exactly at its time.
  */
 final class AttemptTime {
   /**
-   * Readers wait at the intents for this long at most, if the attempt is as fast as the last one.
+   * The most slack that is added to the lead. It bounds how long readers wait at the intents, if
+   * the attempt is as fast as the last one.
    */
   private static final long MAX_SLACK_MILLIS = 1000;
 
@@ -26,8 +27,10 @@ final class AttemptTime {
   private volatile boolean hasWaited;
 
   /**
+   * Chooses the time of an attempt.
+   *
    * @param clock the time of the cluster, in milliseconds
-   * @param leadMillis how far the time is ahead of the present
+   * @param leadMillis how far the attempt's time is ahead of the present
    */
   AttemptTime(Timers timers, LongSupplier clock, long leadMillis) {
     this.timers = timers;
@@ -62,7 +65,10 @@ final class AttemptTime {
         earlyMillis, () -> next.accept(read.stream().map(UsedKey::withoutExpiry).toList()));
   }
 
-  /** The lead of the next attempt, after this one has failed with some keys. */
+  /**
+   * Returns how far ahead the next attempt's time should be, after this attempt has failed with the
+   * keys {@code used}.
+   */
   long nextLeadMillis(List<UsedKey> used) {
     long nowMillis = clock.getAsLong();
     boolean wasOvertaken = used.stream().anyMatch(key -> key.validUntilMillis() < nowMillis);

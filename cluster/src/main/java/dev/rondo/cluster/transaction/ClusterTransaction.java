@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 
 /** An open transaction at its executor. It begins attempts until one has a result. */
 final class ClusterTransaction implements OpenTransaction {
-  /** Work that takes longer is checked for a stale view, and again after each further read. */
+  /**
+   * How long work may run before it is checked for a stale view. The check is repeated after
+   * further reads.
+   */
   private static final long CHECK_MILLIS = 20;
 
   private final Replica local;
@@ -38,7 +41,10 @@ final class ClusterTransaction implements OpenTransaction {
 
   private volatile @Nullable Current current;
 
-  /** A host that has waited too long closes it while a step is in progress. */
+  /**
+   * Whether the transaction is closed. A host that has waited too long may close it while a step is
+   * in progress.
+   */
   private volatile boolean isClosed;
 
   /** The open attempt. */
@@ -106,7 +112,8 @@ final class ClusterTransaction implements OpenTransaction {
       retries.hasQueued();
     }
     if (spec.asWriter() && !spec.isScript() && !retries.hasTime()) {
-      done.failure(new ConflictException(null)); // its client may have got TIMEOUT
+      // the deadline has passed, so the client may already have got TIMEOUT
+      done.failure(new ConflictException(null));
       return;
     }
     attempt.time = new AttemptTime(timers, local::nowMillis, retries.leadMillis());
@@ -119,7 +126,7 @@ final class ClusterTransaction implements OpenTransaction {
     return retries.known().size();
   }
 
-  /** The size of what the work runs on. */
+  /** The size of the loaded rows on which the work runs, in bytes. */
   long weightBytes() {
     return current().inputs.weightBytes();
   }
@@ -224,7 +231,10 @@ final class ClusterTransaction implements OpenTransaction {
     return host.fence(spec.work().fence());
   }
 
-  /** Needs one coordinator of all keys. The write would wait for the attempt's own locks. */
+  /**
+   * Applies work that needs the whole keyspace, which requires one coordinator of all keys. The
+   * attempt is closed first, because the write would wait for the attempt's own locks.
+   */
   private void writeExclusively(Current attempt, ScratchView view, Completion<Done> done) {
     attempt.attempt.close();
     Transaction<LeaseholderReply> work = locked -> LeaseholderReply.of(view.apply(locked, false));
@@ -234,7 +244,7 @@ final class ClusterTransaction implements OpenTransaction {
             LeaseholderReply.required(done)::success, cause -> done.failure(new Final(cause))));
   }
 
-  /** A failure that is the transaction's result, whatever its kind. */
+  /** Wraps a failure that must not be retried, whatever its kind. */
   private static final class Final extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -243,7 +253,7 @@ final class ClusterTransaction implements OpenTransaction {
     }
   }
 
-  /** An attempt has failed: ends it, and lets another follow if that may succeed. */
+  /** Ends a failed attempt, and starts another if that may succeed. */
   private void retry(Throwable cause, Runnable again, Completion<?> done) {
     Current failed = current;
     if (failed == null) {

@@ -23,11 +23,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a {@link GroupCommit} for the MULTI blocks that wait for the same keys. While one group
- * runs, those that arrive form the next. Since they have the same keys and level, none waits for
- * anything that it would not wait for alone. Thread-safe.
+ * runs, the blocks that arrive form the next group. Since they have the same keys and level, none
+ * waits for anything that it would not wait for alone. Thread-safe.
  */
 final class CommandGroups {
-  /** After this time a group starts anyway, and waits for the keys under the usual deadlines. */
+  /**
+   * The longest wait for the running group. After it, the next group starts anyway, and waits for
+   * the keys under the usual deadlines.
+   */
   private static final long MAX_WAIT_MILLIS = 50;
 
   /** Runs any work on certain keys at a certain level. */
@@ -81,7 +84,10 @@ final class CommandGroups {
     }
   }
 
-  /** The transactions of one subject. Guarded by the lock of the enclosing object. */
+  /**
+   * The queue of the transactions that have the same keys and level. Guarded by the lock of the
+   * enclosing object.
+   */
   private static final class Line implements GroupCommit.Runner<Member<?>> {
     final Subject subject;
     final Starter starter;
@@ -97,18 +103,21 @@ final class CommandGroups {
     @Override
     public boolean follow(Member<?> member, Transaction.View view) {
       if (starter.mayHaveRun(member.work)) {
-        return false; // its guard has to see its own changes only
+        return false; // the retry guard must see only this member's changes
       }
       try {
         member.runOn(view);
         return true;
       } catch (RuntimeException failure) {
         throw new GroupCommit.SplitException(
-            failure); // it fails again alone, and its client gets that
+            failure); // its client gets the failure when it runs alone
       }
     }
 
-    /** The members have the same keys and level, but not the same fence. */
+    /**
+     * A refusal concerns all members, because they have the same keys and level. A closed fence is
+     * the exception, because each member has its own.
+     */
     @Override
     public boolean concernsAll(Throwable cause) {
       return cause instanceof ClusterException refusal
@@ -140,7 +149,7 @@ final class CommandGroups {
   /**
    * Runs work alone or in a group.
    *
-   * @param work of the kind ISOLATED and without an origin; its turn is due
+   * @param work must be of the kind ISOLATED and have no origin, and its turn must be due
    */
   <T extends @Nullable Object> void run(
       List<Key> keys, Level level, Starter starter, Transaction<T> work, Completion<T> done) {
@@ -160,7 +169,7 @@ final class CommandGroups {
     due.forEach(Runnable::run);
   }
 
-  // What the next methods return is run without the lock.
+  // The tasks that the following methods return must run outside the lock.
 
   private synchronized Runnable join(Subject subject, Starter starter, Member<?> member) {
     Line line = lines.computeIfAbsent(subject, first -> new Line(subject, starter));

@@ -21,8 +21,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Steps 3 to 7 of one attempt: it sets write intents, validates, writes its transaction record, and
- * applies.
+ * The two-phase commit of one attempt: steps 3 to 7 of {@code cluster/TRANSACTIONS.md}. It sets
+ * write intents, validates the keys that were only read, writes the transaction record, and applies
+ * the effects.
  */
 final class Commit {
   private final ClusterState state;
@@ -38,7 +39,9 @@ final class Commit {
   private final WriteIntent intent;
 
   /**
-   * @param level a majority at least
+   * Prepares the commit.
+   *
+   * @param level the level of its writes; at least a majority
    */
   Commit(
       ClusterState state,
@@ -66,8 +69,9 @@ final class Commit {
   }
 
   /**
-   * The changed keys, and the locked ones that share a slot of another node with them. Their
-   * intents are part of the same write, whereas their validation would take a round trip.
+   * Selects the keys that get a write intent: the changed keys, and the locked keys that share
+   * another node's slot with one of them. Intents on the latter join the same write, whereas
+   * validating those keys would take a round trip.
    */
   private Predicate<UsedKey> needingIntent(List<UsedKey> used) {
     if (!inputs.areLocked() || Lists.all(used, UsedKey::isChanged)) {
@@ -87,11 +91,11 @@ final class Commit {
   }
 
   /**
-   * Steps 3 to 5. If they succeed, no later write can come before this transaction, and {@link
-   * #apply} must follow.
+   * Sets the intents, validates, and writes the transaction record (steps 3 to 5). After a success
+   * no later write can come before this transaction, and {@link #apply} must follow.
    *
-   * @param fence must be open after the last intent. A client that gets TIMEOUT later finds the
-   *     intents
+   * @param fence must be open after the last intent is set, so that a client that gets TIMEOUT
+   *     later finds the intents
    */
   void decide(Fence fence, Completion<Done> done) {
     Completion<Done> awaited =
@@ -100,8 +104,8 @@ final class Commit {
     Completion<Done> valid =
         Completions.then(
             awaited, all -> fence.await(local.continuingByKeys(entry.keys().size(), awaited)));
-    // only after all intents: a reader could see a later write of a validated key, and then a
-    // key without its intent
+    // Validate only after all intents are set. Otherwise a reader could see a later write of a
+    // validated key, and then a changed key that has no intent yet.
     leaseholders.<UsedKey>atEach(
         entry.keys(),
         UsedKey::key,
@@ -110,7 +114,10 @@ final class Commit {
         Completions.then(valid, set -> validate(valid)));
   }
 
-  /** The transaction takes effect with its last intent, so the keys before must have lasted. */
+  /**
+   * Validates the keys that were only read. The transaction takes effect with its last intent, so
+   * no key with an intent may have expired by now either.
+   */
   private void validate(Completion<Done> done) {
     long nowMillis = local.nowMillis();
     if (Lists.any(entry.keys(), used -> nowMillis > used.validUntilMillis())) {
@@ -153,7 +160,11 @@ final class Commit {
             }));
   }
 
-  /** If the record is missing, a resolver may have finished it. So it never runs again. */
+  /**
+   * Asks the transaction table for the outcome after the commit's answer was lost. A missing record
+   * leaves the outcome unknown, because a resolver may have finished the transaction, so the work
+   * must not run again.
+   */
   private void findOut(Throwable cause, Completion<Done> done) {
     Throwable unknown = ClusterException.unknownOutcome("the transaction may have run", cause);
     resolver.decide(
@@ -164,7 +175,9 @@ final class Commit {
             undecided -> done.failure(unknown)));
   }
 
-  /** An intent that stays is resolved when the attempt is closed. */
+  /**
+   * Removes the intents and fails. An intent that remains is resolved when the attempt is closed.
+   */
   private void abort(Throwable cause, Completion<Done> done) {
     local.runByKeys(
         entry.keys().size(),
@@ -183,8 +196,9 @@ final class Commit {
   }
 
   /**
-   * Readers at a majority wait at the intents, so a late end takes nothing from what that level
-   * promises.
+   * Applies the effects and ends the intents (step 6). After a failure, the resolver finishes the
+   * transaction. At a majority level it can still succeed at once, because readers at that level
+   * wait at the intents.
    */
   void apply(Completion<Done> done) {
     endIntents(
@@ -214,8 +228,8 @@ final class Commit {
   }
 
   /**
-   * Whether other regions need the effects. They do not wait at write intents, and their lag covers
-   * only what was applied before its acknowledgement.
+   * Whether other regions need the effects. Those regions do not wait at write intents, and their
+   * lag covers only what was applied before its acknowledgement.
    */
   static boolean isExported(ClusterState state) {
     return state.region() != 0 || state.hasRegions();

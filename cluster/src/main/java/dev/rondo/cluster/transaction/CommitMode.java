@@ -15,10 +15,13 @@ enum CommitMode {
   /** Rejected: the work must be atomic, and a slot has no majority. */
   NO_MAJORITY;
 
-  /** Where the keys are. */
+  /** How the keys are spread over coordinators. */
   enum Spread {
     ONE_KEY,
-    /** One key of another node, for a forwarded command. Its fence cannot be checked there. */
+    /**
+     * One key whose leaseholder is another node, in a forwarded command. That node cannot check the
+     * command's fence.
+     */
     ONE_KEY_BEYOND_FENCE,
     ONE_COORDINATOR,
     SEVERAL_COORDINATORS
@@ -26,9 +29,9 @@ enum CommitMode {
 
   /** The leases under which the keys were read. */
   enum Leases {
-    /** The level is a weak one. */
+    /** The level is weak, so it needs no leases. */
     NOT_NEEDED,
-    /** The level needs them, but a slot had no majority. */
+    /** The level needs leases, but a slot had no majority. */
     MISSING,
     HELD
   }
@@ -36,15 +39,15 @@ enum CommitMode {
   /** What the work needs. */
   enum Work {
     COMMAND,
-    /** It takes something from one key to another. */
+    /** The work moves something from one key to another. */
     MOVE,
     /** A key adopts a large collection, which the replicas fetch. */
     CLONE,
-    /** MULTI or a script. It is rejected where other clients could see a part of it. */
+    /** MULTI or a script, which is rejected where other clients could see a part of its changes. */
     ISOLATED,
     /**
-     * As ISOLATED, at a LOCAL level without the leases of a region, which accepts non-atomic
-     * writes.
+     * MULTI or a script at a LOCAL level without the leases of a region. Unlike {@link #ISOLATED}
+     * work, it accepts non-atomic writes.
      */
     ISOLATED_LOCALLY
   }
@@ -62,7 +65,8 @@ enum CommitMode {
     if (spread == Spread.ONE_KEY_BEYOND_FENCE) {
       return SINGLE_KEY;
     }
-    // a failed move could come back in its source alone, so it is no single write under a lease
+    // A move between keys is never a single write under a lease, because a failed one could later
+    // take effect in its source alone.
     if (spread == Spread.ONE_COORDINATOR && !(work == Work.MOVE && leases == Leases.HELD)) {
       return ONE_BATCH;
     }

@@ -23,13 +23,14 @@ import java.util.List;
 /** Ends the attempts whose work has run, each in its {@link CommitMode}. Thread-safe. */
 final class Committer {
   /**
-   * A transaction record has the values in memory several times. Larger ones are written directly.
+   * The most bytes of changes in a transaction record, which holds the values in memory several
+   * times. Larger changes are written without a record, or rejected.
    */
   private static final long MAX_RECORD_BYTES =
       Math.min(256L << 20, MapElements.MAX_COPIED_BYTES / 2);
 
-  // Larger work is answered after its effects: its memory stays counted, and the client's next
-  // command does not wait long at its write intents.
+  // Work above these limits is answered only after its effects are applied. Its memory then stays
+  // counted, and the client's next command does not wait long at its write intents.
   private static final long MAX_PENDING_BYTES = 64 << 10;
   private static final int MAX_PENDING_KEYS = KeyGroups.KEYS_AT_ONCE;
 
@@ -113,9 +114,9 @@ final class Committer {
     }
   }
 
-  /** Makes the changes. */
+  /** Commits the changes of an attempt. */
   void commit(Result result, Fence fence, Completion<Done> done) {
-    // abandoned work sets no intents, at which readers would wait
+    // check the fence first, so that abandoned work sets no intents at which readers would wait
     fence.await(
         local.continuingByKeys(
             result.spec().keys().size(),
@@ -189,8 +190,9 @@ final class Committer {
   }
 
   /**
-   * The client's node expects this only of commands and MULTI that name keys of several slots. The
-   * reply to a client with NOLOOP has to name the new versions.
+   * Whether the reply may be sent before the effects are applied. The client's node expects that
+   * only of commands and MULTI blocks that name keys of several slots. The reply to a client with
+   * NOLOOP must wait, because it has to name the new versions.
    */
   private boolean mayReplyAtCommit(Result result, List<UsedKey> used) {
     return !result.spec().isScript()
@@ -201,7 +203,10 @@ final class Committer {
         && UsedKey.bytesOf(used) <= MAX_PENDING_BYTES;
   }
 
-  /** A flush still waits for the commit, and the attempt keeps its locks. */
+  /**
+   * Applies the effects after the reply. Until then a flush still waits for the commit, and the
+   * attempt keeps its locks.
+   */
   private void applyInBackground(Attempt attempt, Commit commit) {
     long number = effects.begin();
     attempt.retain();
@@ -225,7 +230,8 @@ final class Committer {
     List<UsedKey> changed = Lists.filter(used, UsedKey::isChanged);
     List<UsedKey> onlyRead = Lists.filter(used, key -> !key.isChanged());
     Key source = spec.work().kind() == Transaction.Kind.MOVES ? spec.keys().get(0) : null;
-    // a lock may have ended before a later one was granted; a write notices that by its version
+    // One lock may have expired before a later one was granted. A changed key detects that by its
+    // version, and the keys that were only read are validated here.
     result
         .inputs()
         .validate(
@@ -265,7 +271,10 @@ final class Committer {
         : CommitMode.Spread.SEVERAL_COORDINATORS;
   }
 
-  /** Keys without one coordinator need majorities at least, if only of one data centre. */
+  /**
+   * Returns the level of the commit. Keys with several coordinators need at least a majority, which
+   * at a LOCAL level is that of one data centre.
+   */
   private Level levelOf(Result result, List<UsedKey> used) {
     Level level = result.spec().level();
     return spreadOf(used) == CommitMode.Spread.SEVERAL_COORDINATORS

@@ -11,7 +11,9 @@ final class ConflictException extends ClusterException {
   private final transient @Nullable Key awaited;
 
   /**
-   * @param awaited the key of an older lock to which it gives way; null if a key has changed
+   * Creates the exception.
+   *
+   * @param awaited the key whose older lock made the attempt abort; null if a key has changed
    */
   ConflictException(@Nullable Key awaited) {
     super(Kind.OVERLOADED, "other commands have claimed the keys");

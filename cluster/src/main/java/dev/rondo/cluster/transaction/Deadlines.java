@@ -12,10 +12,12 @@ final class Deadlines {
 
   private static final long NANOS_PER_KEY = 200_000;
 
-  /** One second for 8 MB. */
+  /** The extra time for each byte of values: one second for 8 MB. */
   private static final long NANOS_PER_BYTE = 120;
 
-  /** A command waits in a queue that advances for at most so many request timeouts. */
+  /**
+   * The most request timeouts that a command waits in a key's queue, even if the queue advances.
+   */
   private static final int TIMEOUTS_IN_QUEUE = 10;
 
   private final Timers timers;
@@ -31,7 +33,7 @@ final class Deadlines {
     return waitPolicy.deadline() + keys * NANOS_PER_KEY + valueBytes * NANOS_PER_BYTE;
   }
 
-  /** For a wait in the queue of a key that begins now. */
+  /** Returns the time limits of a wait in a key's queue that begins now. */
   KeyLocks.Patience inQueue(int keys) {
     long deadlineNanos = of(keys, 0);
     long turnNanos = timeoutNanos();
@@ -47,7 +49,10 @@ final class Deadlines {
     return timers.nowNanos();
   }
 
-  /** The deadline of a step that does not wait for replicas, because an earlier one has. */
+  /**
+   * Returns the deadline of a step that must not wait for replicas, because an earlier step has
+   * already done so.
+   */
   long afterWaiting(long earlierNanos) {
     long soon = waitPolicy.deadlineAfterWaiting();
     return earlierNanos - soon > 0 ? earlierNanos : soon;

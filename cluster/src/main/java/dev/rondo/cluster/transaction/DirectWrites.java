@@ -21,7 +21,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The end of an attempt without write intents: for one key, for weak writes, and for a large
+ * Commits an attempt without write intents: for one key, for weak writes, and for a large
  * collection that a key adopts.
  */
 final class DirectWrites {
@@ -80,7 +80,8 @@ final class DirectWrites {
   /**
    * Changes locked keys one by one, so a failure may leave some unchanged.
    *
-   * @param source of a move; it changes last, once a majority has the target. Null for none
+   * @param source the source key of a move, which changes last, once a majority has the target;
+   *     null for none
    */
   void oneByOne(
       List<UsedKey> changed, @Nullable Key source, ScratchView view, Completion<Done> done) {
@@ -101,7 +102,7 @@ final class DirectWrites {
             first -> Loop.forEach(last, 1, (used, one) -> write(used, view, false, one), all)));
   }
 
-  /** Lets the writers of a key continue that was only read. */
+  /** Releases the lock on a key that was only read, so that its writers can continue. */
   void release(Key key) {
     UsedKey unchanged = new UsedKey(key, VectorClock.EMPTY, Entry.NO_EXPIRY, List.of());
     LeaseholderRequest release = new LeaseholderRequest.Write(lockOwner, unchanged, false);

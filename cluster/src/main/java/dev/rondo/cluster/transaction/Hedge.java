@@ -7,7 +7,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * The answer of a first source, or of a second one if the first is slow or fails. Thread-safe.
+ * A hedged request. It takes the first answer, and asks a second source if the first is slow or
+ * fails. Thread-safe.
  *
  * @param <T> the type of the answer
  */
@@ -20,6 +21,8 @@ final class Hedge<T> implements Completion<T> {
   private final AtomicInteger failures = new AtomicInteger();
 
   /**
+   * Creates a hedge.
+   *
    * @param unused receives the later of two answers
    */
   Hedge(Completion<T> done, Consumer<T> unused, Consumer<Completion<T>> other) {
@@ -45,7 +48,7 @@ final class Hedge<T> implements Completion<T> {
 
   @Override
   public void failure(Throwable cause) {
-    if (cause instanceof LargeCommandException) { // the other source would wait for it, too
+    if (cause instanceof LargeCommandException) { // the other source would wait too
       if (!isAnswered.getAndSet(true)) {
         done.failure(cause);
       }

@@ -24,11 +24,11 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the attempts of transactions have on this node: locks, write intents and exported trees.
- * They end when their executor releases them, is suspected, or does not renew them. Thread-safe.
+ * What transaction attempts hold on this node: locks, write intents and exported trees. They end
+ * when their executor releases them, is suspected, or does not renew them. Thread-safe.
  */
 final class Holdings {
-  /** A holding ends after so long without a request. */
+  /** How long a holding lasts without a request from its executor. */
   static final long LIFE_MILLIS = 1000;
 
   private record Id(long executor, long attempt) {
@@ -59,11 +59,11 @@ final class Holdings {
     this.abandoned = abandoned;
   }
 
-  /** What one attempt has. */
+  /** The locks, write intents and exported trees of one attempt. */
   final class Holding {
     final KeyLocks.KeyLock lock;
 
-    /** The deadline of a read that has done without a lease; null if there was none. */
+    /** The deadline of a read that ran without a lease; null if there was none. */
     volatile @Nullable Long unleasedDeadlineNanos;
 
     private final Id id;
@@ -104,7 +104,10 @@ final class Holdings {
       return export == null ? null : export.pages();
     }
 
-    /** Some keys are about to get intents; false if it is too late for that. */
+    /**
+     * Records that some keys are about to get intents. Returns false if the holding is already
+     * closed.
+     */
     synchronized boolean expectIntents(List<Key> some, WriteIntent intent) {
       if (!isClosed) {
         some.forEach(key -> intents.put(key, intent));
@@ -188,10 +191,10 @@ final class Holdings {
   }
 
   /**
-   * Whether an attempt may go on with a key. Its lock does not stop LOCAL writes, so their changes
-   * are concurrent with the attempt. As conflicts, they could fail every attempt.
+   * Whether a key is still as the attempt has read it. The attempt's lock does not stop LOCAL
+   * writes, so their changes count as concurrent: as conflicts, they could fail every attempt.
    *
-   * @param lock that the attempt has had since it read the key; null for none
+   * @param lock the lock that the attempt has held since it read the key; null for none
    */
   boolean isCurrent(
       UsedKey used, @Nullable Entry stored, long nowMillis, KeyLocks.@Nullable KeyLock lock) {

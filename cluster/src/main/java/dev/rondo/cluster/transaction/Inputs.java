@@ -42,16 +42,17 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
    * How the keys are read.
    *
    * @param asWriter see {@link LeaseholderRequest.Read}
-   * @param keepsRows whether the work may run again on them; if not, its view takes them
+   * @param keepsRows whether the work may run again on the same rows; if not, its view takes
+   *     ownership of them
    */
   record Way(boolean locks, boolean asWriter, boolean keepsRows) {}
 
   /** A key that was read. */
   private static final class Input {
-    /** As it was first read. */
+    /** The version of the key when it was first read. */
     final RowVersion version;
 
-    /** Null once the view has taken it. */
+    /** The row; null once the view has taken it. */
     @Nullable Held row;
 
     Input(RowVersion version) {
@@ -74,11 +75,11 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   @GuardedBy("this")
   private final Set<Key> unleased = new HashSet<>(0);
 
-  /** At how many moments keys were read; any number above 1 stands for more. */
+  /** How many separate moments the reads cover. A read that was no snapshot counts as two. */
   @GuardedBy("this")
   private int moments;
 
-  /** Whether all rows were the latest already when the attempt began. */
+  /** Whether all rows were already the latest versions when the attempt began. */
   @GuardedBy("this")
   private boolean areOld = true;
 
@@ -97,11 +98,16 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   @GuardedBy("this")
   private boolean isClosed;
 
-  /** EXEC and {@code redis.pcall} swallow exceptions, so the first is kept. */
+  /**
+   * The first failure of the attempt. It is stored because EXEC and {@code redis.pcall} swallow
+   * exceptions.
+   */
   private volatile @Nullable RuntimeException obstacle;
 
   /**
-   * @param keys how many are expected
+   * Creates empty inputs.
+   *
+   * @param keys the expected number of keys
    */
   Inputs(
       int keys,
@@ -121,7 +127,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
     this.isOlderThanAttempt = local.ages().beginRead();
   }
 
-  /** Reads those of some keys that were not read yet. */
+  /** Reads the given keys, except those that were already read. */
   @SuppressWarnings("GuardedBy") // the predicate runs inside the lock
   void fetch(Collection<Key> keys, Completion<Done> done) {
     List<Key> missing = new ArrayList<>(keys);
@@ -152,7 +158,8 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   }
 
   /**
-   * It need not wait for a majority: the attempt's write or validation will confirm the version.
+   * Reads one key from this node's copy. It need not wait for a majority, because the attempt's
+   * write or validation will confirm the version.
    */
   private void fetchOwn(List<Key> one, Completion<Done> done) {
     Completion<Rows> found = Completions.attempt(done, own -> add(one, own));
@@ -202,7 +209,10 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
         done);
   }
 
-  /** The parts of a large read are always slower than most reads. */
+  /**
+   * Whether a read may be hedged. The parts of a large read are always slower than most reads, so
+   * they would all be hedged.
+   */
   private static boolean mayHedge(List<?> keys) {
     return keys.size() <= Store.MAX_KEYS_ON_LOOP;
   }
@@ -229,7 +239,10 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
     }
   }
 
-  /** The level of reads beside a write, which may need more replicas or fewer. */
+  /**
+   * Returns the lock owner for validation. A writer validates at a majority, although its write may
+   * need more replicas or fewer.
+   */
   private LockOwner atMajority() {
     LockOwner lockOwner = attempt.lockOwner;
     Level majority = lockOwner.level().isLocal() ? Level.Named.LOCAL_QUORUM : Level.Named.QUORUM;
@@ -282,7 +295,8 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   }
 
   /**
-   * Takes rows. A key that is read again must have its version, unless weak writes are expected.
+   * Adds rows that were read. A key that is read again must have the same version, unless it was
+   * read without a lease, where weak writes are expected.
    */
   private synchronized Done add(List<Key> keys, Rows found) {
     boolean isSame = true;
@@ -341,7 +355,10 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
     return row;
   }
 
-  /** The first time the contents of one key, which is enough for most work; then those of all. */
+  /**
+   * Returns the keys to fetch when the work needs a key. The first time that contents are missing,
+   * only that key is fetched, which is enough for most work. Later, all unloaded keys are.
+   */
   private synchronized List<Key> toFetch(Key key) {
     Set<Key> wanted = new LinkedHashSet<>(List.of(key));
     Input own = inputs.get(key);
@@ -362,7 +379,10 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
     return entry != null && !entry.isLoaded();
   }
 
-  /** An operation whose failure ends the attempt. Throws if that has happened before. */
+  /**
+   * Wraps an operation so that its failure ends the attempt. Throws if the attempt has already
+   * failed.
+   */
   private Consumer<Completion<Done>> stopping(Consumer<Completion<Done>> operation) {
     RuntimeException earlier = obstacle;
     if (earlier != null) {
@@ -378,7 +398,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
                 }));
   }
 
-  /** The attempt cannot succeed. */
+  /** Records that the attempt cannot succeed, unless an earlier failure is recorded. */
   void stop(Throwable cause) {
     if (obstacle == null) {
       obstacle = cause instanceof RuntimeException e ? e : new IllegalStateException(cause);
@@ -435,8 +455,8 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   }
 
   /**
-   * Whether the rows are confirmed and show one moment at a time, so that a reply which changes
-   * nothing is right.
+   * Whether the rows are confirmed and form a snapshot at the given time, so that work that changes
+   * nothing needs no validation.
    */
   synchronized boolean isSnapshotAt(long nowMillis) {
     return isConfirmed && (moments <= 1 || areOld) && nowMillis <= firstEndMillis;

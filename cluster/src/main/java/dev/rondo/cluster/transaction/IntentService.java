@@ -53,7 +53,10 @@ final class IntentService {
     this.open = open;
   }
 
-  /** Waits for nothing, because readers wait at the intents that other leaseholders have set. */
+  /**
+   * Locks keys and sets their write intents. It fails rather than waits, because readers are
+   * already waiting at the intents that other leaseholders have set.
+   */
   void set(LeaseholderRequest.SetIntents asked, Completion<LeaseholderReply> done) {
     if (asked.addsData() && !local.store().isWritable()) {
       done.success(new LeaseholderReply(LeaseholderReply.Status.DISK_FULL));
@@ -108,9 +111,9 @@ final class IntentService {
   }
 
   /**
-   * A key may have the intent already: a write-back is retried if no majority confirms it. A flush
-   * since the commit began may have removed other intents, and the version of a missing key does
-   * not show it.
+   * Whether a key may get the intent. It may have it already, because a write-back is retried if no
+   * majority confirms it. An intent older than the last flush is refused: that flush may have
+   * removed other intents, and the version of a missing key does not show it.
    */
   private boolean maySetIntent(
       UsedKey used, WriteIntent intent, KeyLocks.@Nullable KeyLock earlier, Transaction.View view) {
@@ -126,7 +129,10 @@ final class IntentService {
     view.update(key, (current, nowMillis) -> new Change<>(true, effect, Change.PUBLISHED));
   }
 
-  /** Succeeds when a majority has each key without the intent. */
+  /**
+   * Applies the effects and ends the intents. Succeeds when a majority has each key without the
+   * intent.
+   */
   void end(
       LeaseholderRequest.EndIntents asked,
       TransactionClient client,
@@ -134,7 +140,7 @@ final class IntentService {
 
     Collection<List<UsedKey>> groups = KeyGroups.byCoordinator(state, asked.keys(), UsedKey::key);
     AllOf<LeaseholderReply> all = new AllOf<>(groups.size(), LeaseholderReply.DONE, done);
-    // a group that fails keeps no other from its end
+    // the failure of one group must not keep the intents of the others from ending
     Loop.forEach(
         groups,
         KeyGroups.KEYS_AT_ONCE,
@@ -155,7 +161,8 @@ final class IntentService {
     }
     Runnable wake =
         () -> {
-          keys.forEach(key -> open.ended(key, asked.intent())); // readers come before the next lock
+          // wake the readers before the next owner locks the keys
+          keys.forEach(key -> open.ended(key, asked.intent()));
           holdings.release(asked.lockOwner(), keys);
         };
     Transaction<Done> work =
@@ -179,7 +186,7 @@ final class IntentService {
         // a resolver applies the effects at QUORUM, so a write-back takes them to all regions
         setIntent(used.key(), state.intentOf(present), view);
       }
-      return; // it has ended before, or was never set, or its database was flushed
+      return; // the intent has already ended, was never set, or was removed by a flush
     }
     used.rebasedOn(present).applyTo(view);
     if (state.intentOf(Entry.versionOf(view.stored(used.key()))) != null) {

@@ -11,7 +11,10 @@ import java.util.function.Function;
 
 /** Divides the keys of a transaction among its requests and writes. */
 final class KeyGroups {
-  /** Requests for more keys at once could fill the limits of open requests. */
+  /**
+   * The most keys that are worked on concurrently. More could exhaust the limits on requests in
+   * flight.
+   */
   static final int KEYS_AT_ONCE = 128;
 
   private KeyGroups() {}
@@ -34,7 +37,7 @@ final class KeyGroups {
         : grouped(items, item -> key.apply(item).slot()).values();
   }
 
-  /** Keeps the order, so that a simulation replays. */
+  /** Groups items in their original order, so that a simulation is deterministic. */
   static <I, G> Map<G, List<I>> grouped(List<I> items, Function<I, G> group) {
     Map<G, List<I>> groups = new LinkedHashMap<>();
     items.forEach(

@@ -62,7 +62,8 @@ final class KeyService {
   }
 
   /**
-   * Locks and reads keys; fails with a {@link ConflictException} if the attempt has to give way.
+   * Locks and reads keys; fails with a {@link ConflictException} if the attempt must yield to an
+   * older one.
    */
   void read(LeaseholderRequest.Read read, Completion<Rows> done) {
     if (read.lockMode() == LockMode.NO) {
@@ -78,8 +79,9 @@ final class KeyService {
 
   private void lock(LockOwner lockOwner, List<Key> keys, LockMode lockMode, Completion<Done> done) {
     KeyLocks.KeyLock lock = holdings.open(lockOwner, keys).lock;
-    // Only an attempt without keys may wait for an older one. It then joins the other queues at
-    // once: one by one, it would wait for the present owner of each key in turn.
+    // Only an attempt that holds no keys may wait for an older one. After its first key it joins
+    // the other queues together, because one by one it would wait for the current owner of each key
+    // in turn.
     int alone = Math.min(1, keys.size());
     acquire(
         lock,
@@ -119,7 +121,7 @@ final class KeyService {
     private final Level level;
     private final long deadlineNanos;
 
-    /** In the order of the keys; null until a row is read. */
+    /** The rows in the order of the keys; an element is null until its row is read. */
     @GuardedBy("this")
     private final @Nullable Held[] rows;
 
@@ -228,7 +230,10 @@ final class KeyService {
       Arrays.stream(rows).filter(Objects::nonNull).forEach(Held::close);
     }
 
-    /** Only the reads of a leaseholder give a row an age, and a writer may have done without. */
+    /**
+     * Returns the rows. They have an age only if they were read as the leaseholder, which is not
+     * certain for a writer's rows that could not be read at once.
+     */
     private synchronized Rows result(boolean isSnapshot) {
       List<Held> found = List.of(rows);
       boolean hasAge = !read.asWriter() || rest.isEmpty();
@@ -253,7 +258,10 @@ final class KeyService {
     return Math.max(0, ageNanos);
   }
 
-  /** The sweeper makes such a tombstone without a write. A hash also ends with its last field. */
+  /**
+   * Whether a tombstone may stem from an expiry, which the sweeper applies without a write. A hash
+   * also expires with its last field.
+   */
   private static boolean mayHaveExpired(Entry entry) {
     return entry.isTombstone()
         && (entry.expireAtMillis() != Entry.NO_EXPIRY || entry.type() == DataType.HASH);
@@ -292,8 +300,8 @@ final class KeyService {
   }
 
   /**
-   * It never waits at an intent: two transactions may each have an intent on what the other has
-   * read.
+   * Checks that keys are as they were read. It never waits at an intent, because two transactions
+   * may each have an intent on a key that the other has read.
    */
   void validate(LeaseholderRequest.Validate asked, Completion<LeaseholderReply> done) {
     long deadlineNanos = deadlines.of(asked.keys().size(), 0);
@@ -351,7 +359,10 @@ final class KeyService {
         done);
   }
 
-  /** A write whose lock has ended is protected by its version. Without a lease, changes merge. */
+  /**
+   * Writes one key of a non-atomic commit. If the key's lock has expired, the version check
+   * protects the write. Without a lease, concurrent changes of a locked key are merged instead.
+   */
   void write(LeaseholderRequest.Write write, Completion<LeaseholderReply> done) {
     UsedKey used = write.used();
     if (!used.isChanged()) {
@@ -381,13 +392,16 @@ final class KeyService {
   }
 
   /**
-   * A weak attempt has this node's actor, so its effects would cover this node's LOCAL_ONE writes.
+   * Returns the attempt's lock, or null at a weak level. A weak attempt has this node's actor, so
+   * its effects would cover this node's LOCAL_ONE writes instead of merging with them.
    */
   private KeyLocks.@Nullable KeyLock leasedLockOf(LockOwner lockOwner) {
     return state.isLeased(lockOwner.level()) ? holdings.lockOf(lockOwner) : null;
   }
 
-  /** The effects spare the LOCAL writes that have passed the attempt's lock. */
+  /**
+   * Applies the effects, and preserves the LOCAL writes that the attempt's lock has not stopped.
+   */
   private void apply(UsedKey used, Transaction.View view) {
     Entry stored = state.hasRegions() ? view.stored(used.key()) : null;
     (stored == null ? used : used.rebasedOn(stored.version())).applyTo(view);
@@ -418,7 +432,10 @@ final class KeyService {
         Completions.after(release, done));
   }
 
-  /** If the attempt has waited in vain for a majority, it does not wait again. */
+  /**
+   * Returns the deadline of a write. An attempt whose read has waited in vain for a majority does
+   * not wait again.
+   */
   private long deadlineOfWrite(LockOwner lockOwner, List<UsedKey> used) {
     Holding holding = holdings.find(lockOwner);
     Long ofRead = holding == null ? null : holding.unleasedDeadlineNanos;

@@ -29,11 +29,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaseholderCodec {
   /**
-   * The first byte of a request. It is the version, and differs from that of forwarded commands.
+   * The first byte of a request: the format's version, which differs from that of forwarded
+   * commands.
    */
   private static final int VERSION = 0x41;
 
-  /** In place of the version, for a request under the leases of a region. */
+  /** The first byte of a request under the leases of a region, in place of {@link #VERSION}. */
   private static final int IN_REGION = 0x42;
 
   private static final Declarations<LeaseholderRequest, LeaseholderRequest.Reader> REQUESTS =
@@ -41,7 +42,7 @@ final class LeaseholderCodec {
 
   private static final int MIN_USED_BYTES = 12;
 
-  /** A deletion, new contents and an expiry. */
+  /** The most effects on one key: a deletion, new contents and an expiry. */
   private static final int MAX_EFFECTS = 3;
 
   private static final int DELETE = 1;
@@ -51,13 +52,13 @@ final class LeaseholderCodec {
   private static final int EXPIRE = 5;
   private static final int UPDATE_STRING = 6;
 
-  /** A bit beside the code of an effect, from cluster version 12 on. */
+  /** A flag in the code of an effect that leaves the TTL alone; used from cluster version 12 on. */
   private static final int KEEPS_EXPIRY = 0x80;
 
-  /** A bit beside the code of an effect whose values are each followed by an increment. */
+  /** A flag in the code of an effect whose values are each followed by an increment. */
   private static final int HAS_INCREMENTS = 0x40;
 
-  /** A bit beside the number of a used key's effects, if subtotals follow these. */
+  /** A flag in the count of a used key's effects, set if subtotals follow the effects. */
   private static final int HAS_SUBTOTALS = 0x40;
 
   // The bits of an increment's first byte, which is 0 for none.
@@ -66,7 +67,7 @@ final class LeaseholderCodec {
   private static final int RESETS = 1 << 2;
   private static final int REWRITES = 1 << 3;
 
-  // An index is a wire code, so new values must be appended.
+  // The index in this list is the code on the wire, so new values must be appended.
   private static final List<KeyLocks.Kind> KINDS =
       List.of(KeyLocks.Kind.COMMAND, KeyLocks.Kind.CLONE, KeyLocks.Kind.OPTIMISTIC);
 
@@ -96,6 +97,8 @@ final class LeaseholderCodec {
   }
 
   /**
+   * Decodes a request.
+   *
    * @throws MalformedMessageException when the bytes cannot be decoded
    */
   static LeaseholderRequest decode(byte[] bytes) {
@@ -142,7 +145,7 @@ final class LeaseholderCodec {
     writeChanges(used, out.key(used.key()).clock(used.version()).i64(used.validUntilMillis()));
   }
 
-  /** The effects of a used key, and the subtotals that these reset. */
+  /** Writes the effects of a used key, and the subtotals that they reset. */
   static FieldWriter writeChanges(UsedKey used, FieldWriter out) {
     out.u8(used.effects().size() | (used.subtotals().isEmpty() ? 0 : HAS_SUBTOTALS));
     used.effects().forEach(effect -> write(effect, out));

@@ -6,22 +6,25 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.StoreException;
 
-/** The answer to a {@link LeaseholderRequest}, which says what the bytes are. */
+/**
+ * The answer to a {@link LeaseholderRequest}. The type of the request defines the meaning of the
+ * bytes.
+ */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record LeaseholderReply(Status status, byte[] bytes) {
   static final LeaseholderReply DONE = new LeaseholderReply(Status.DONE);
   static final LeaseholderReply CONFLICT = new LeaseholderReply(Status.CONFLICT);
 
-  /** After all but the first, the request has not had its effect. */
+  /** The outcome of a request. With any status but DONE, the request has not taken effect. */
   enum Status {
     DONE(0),
-    /** The attempt has to release its keys, and wait for the one that the bytes name. */
+    /** The attempt must release its keys, and wait for the key that the reply's bytes name. */
     GIVE_WAY(1),
-    /** A key is not as it was read, or another transaction has it. */
+    /** A key has changed since it was read, or another transaction holds it. */
     CONFLICT(3),
     DISK_FULL(4);
 
-    /** On the wire. */
+    /** The status code on the wire. */
     final int code;
 
     Status(int code) {

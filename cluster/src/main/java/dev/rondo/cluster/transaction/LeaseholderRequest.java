@@ -27,13 +27,13 @@ sealed interface LeaseholderRequest {
   }
 
   /**
-   * One attempt of a transaction.
+   * Identifies one attempt of a transaction.
    *
-   * @param attempt a hybrid time of the executor
-   * @param level of the request
+   * @param attempt the attempt's id, a hybrid time of the executor
+   * @param level the consistency level of the request
    */
   record LockOwner(KeyLocks.Kind kind, KeyLocks.Age age, long attempt, Level level) {
-    /** That of a request which belongs to no attempt, and locks nothing. */
+    /** Returns the owner for a request that belongs to no attempt and locks nothing. */
     static LockOwner of(NodeId sender) {
       return new LockOwner(
           KeyLocks.Kind.COMMAND, new KeyLocks.Age(0, sender.actor()), 0, Level.Named.QUORUM);
@@ -47,7 +47,7 @@ sealed interface LeaseholderRequest {
   /** Whether a {@link Read} locks its keys. */
   enum LockMode {
     NO,
-    /** The attempt has no other keys, so it may wait for any lock on the first one. */
+    /** The attempt holds no other keys, so it may wait for any lock on the first key. */
     FIRST,
     FURTHER
   }
@@ -55,8 +55,9 @@ sealed interface LeaseholderRequest {
   /**
    * Reads confirmed rows without write intents. The reply has {@link Rows}.
    *
-   * @param asWriter whether it needs what a write needs, and reports the leases
-   * @param needsElements if not, a large value may be unloaded
+   * @param asWriter whether the read needs the replicas that a write needs, and reports whether it
+   *     had the leases
+   * @param needsElements if false, a large value may be unloaded
    */
   record Read(
       LockOwner lockOwner,
@@ -65,7 +66,7 @@ sealed interface LeaseholderRequest {
       boolean asWriter,
       boolean needsElements)
       implements LeaseholderRequest {
-    /** An index is a wire code. */
+    /** The index in this list is the code on the wire. */
     private static final List<LockMode> LOCK_MODES =
         List.of(LockMode.NO, LockMode.FIRST, LockMode.FURTHER);
 
@@ -118,7 +119,7 @@ sealed interface LeaseholderRequest {
   /**
    * Checks that keys are as they were read, and have no intents.
    *
-   * @param releases whether the attempt needs them no longer
+   * @param releases whether the keys are released afterwards
    */
   record Validate(LockOwner lockOwner, List<UsedKey> keys, boolean releases)
       implements LeaseholderRequest {
@@ -130,9 +131,11 @@ sealed interface LeaseholderRequest {
   }
 
   /**
-   * Commits a transaction, unless its intent is closed. A conflict has the time up to which it is.
+   * Commits a transaction by adding its record to the transaction table, unless its intent is
+   * closed. The reply to a closed intent is a conflict with the time up to which intents are
+   * closed.
    *
-   * @param changes a {@link TransactionRecord}
+   * @param changes an encoded {@link TransactionRecord}
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Enter(LockOwner lockOwner, WriteIntent intent, byte[] changes)
@@ -146,8 +149,8 @@ sealed interface LeaseholderRequest {
   }
 
   /**
-   * Returns a committed {@link TransactionRecord}. If there is none, it closes the intent: a
-   * conflict.
+   * Asks for the {@link TransactionRecord} of an intent. If there is none, the intent is closed, so
+   * that it can no longer commit, and the reply is a conflict.
    */
   record Decide(LockOwner lockOwner, WriteIntent intent) implements LeaseholderRequest {
     static final Kind<Decide, Reader> KIND =
@@ -158,7 +161,8 @@ sealed interface LeaseholderRequest {
   }
 
   /**
-   * Applies their effects to the keys that still have the intent, removes it, and releases them.
+   * Applies the effects to the keys that still have the intent, removes the intent, and releases
+   * the keys.
    */
   record EndIntents(LockOwner lockOwner, WriteIntent intent, long nowMillis, List<UsedKey> keys)
       implements LeaseholderRequest {
@@ -189,10 +193,11 @@ sealed interface LeaseholderRequest {
   }
 
   /**
-   * Changes keys with one coordinator in one write, if they are as they were read. Releases them.
+   * Changes keys with one coordinator in one write, if they are as they were read, and releases
+   * them.
    *
-   * @param lacksLease whether it has no intents only because the lease was missing; with one, it is
-   *     a conflict
+   * @param lacksLease whether the write uses no intents only because the lease was missing. If the
+   *     receiver has the lease, the reply is then a conflict
    */
   record WriteAll(LockOwner lockOwner, List<UsedKey> keys, boolean lacksLease)
       implements LeaseholderRequest {
@@ -207,7 +212,8 @@ sealed interface LeaseholderRequest {
    * Changes one of several keys without intents, and releases it. Without effects it only releases
    * the key.
    *
-   * @param used has the version that the key must still have. Its validity is not sent
+   * @param used has the version that the key must still have. Its {@code validUntilMillis} is not
+   *     sent
    * @param isTarget whether another key changes afterwards, so that fallback nodes do not count
    */
   record Write(LockOwner lockOwner, UsedKey used, boolean isTarget) implements LeaseholderRequest {
@@ -233,19 +239,19 @@ sealed interface LeaseholderRequest {
     }
   }
 
-  /** Is answered when the effects of all transactions that the node has answered are applied. */
+  /** Waits until the effects are applied of all transactions that the receiver has answered. */
   record AwaitEffects(LockOwner lockOwner) implements LeaseholderRequest {
     static final Kind<AwaitEffects, Reader> KIND =
         new Kind<>(15, (m, out) -> {}, in -> new AwaitEffects(in.lockOwner));
   }
 
-  /** The attempt is still running. */
+  /** Renews the holdings of an attempt that is still running. */
   record Renew(LockOwner lockOwner) implements LeaseholderRequest {
     static final Kind<Renew, Reader> KIND =
         new Kind<>(4, (m, out) -> {}, in -> new Renew(in.lockOwner));
   }
 
-  /** The attempt has ended. */
+  /** Releases the holdings of an attempt that has ended. */
   record Release(LockOwner lockOwner) implements LeaseholderRequest {
     static final Kind<Release, Reader> KIND =
         new Kind<>(5, (m, out) -> {}, in -> new Release(in.lockOwner));

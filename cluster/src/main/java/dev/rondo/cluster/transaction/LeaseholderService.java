@@ -88,7 +88,7 @@ final class LeaseholderService {
     handlers.handle(client, request, done);
   }
 
-  /** Reads for an executor on this node, which needs no bytes. */
+  /** Reads for an executor on this node, without encoding the rows. */
   void read(LeaseholderRequest.Read read, Completion<Rows> done) {
     keys.read(read, done);
   }

@@ -26,15 +26,20 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Sends requests to the leaseholders of keys; to this node without bytes. Thread-safe. */
+/**
+ * Sends requests to the leaseholders of keys. A request to this node runs directly, without
+ * encoding. Thread-safe.
+ */
 final class Leaseholders {
-  /** A longer request may take more than the usual time. */
+  /**
+   * A request above this size may take longer than the usual timeout, so it is sent as a long one.
+   */
   private static final int LONG_BYTES = 16 << 10;
 
-  /** A request that locks more keys may be a part of a large command. */
+  /** A request that locks more keys than this may be part of a large command, and may wait long. */
   private static final int LONG_KEYS = 16;
 
-  /** So many keys may be hedged at once after a quiet time. */
+  /** How many keys may be hedged at once after an idle period. */
   private static final int HEDGE_BURST = 2000;
 
   /** A request about some items for one node. */
@@ -88,7 +93,7 @@ final class Leaseholders {
           if (some.size() <= KeyLocks.MANY_KEYS) {
             whole.send(leaseholder, some, ended);
           } else {
-            // by the time of a part, its leases may have moved
+            // the leases may have moved by the time a part is sent
             parts.forEach(
                 some,
                 key,
@@ -127,8 +132,8 @@ final class Leaseholders {
   }
 
   /**
-   * A node that lacks a lease names the leaseholder of one slot, so several slots are asked one by
-   * one.
+   * Runs a step at one node, and follows a redirection. A node that lacks a lease names the
+   * leaseholder of only one slot, so items of several slots are then retried slot by slot.
    */
   private <I> void at(
       NodeId leaseholder,
@@ -212,8 +217,9 @@ final class Leaseholders {
     }
     byte[] bytes = LeaseholderCodec.encode(request, state.region() != 0);
     Completion<byte[]> decoding = Completions.attempt(done, LeaseholderCodec::decodeReply);
-    // An attempt without keys waits for a whole queue, a script for as long as another runs, and a
-    // command with many keys for another such command.
+    // These requests may wait long: an attempt that holds no keys waits for a whole queue, a script
+    // waits for as long as another runs, and a command with many keys waits for another such
+    // command.
     boolean mayWait =
         request instanceof LeaseholderRequest.Read read
             && (read.lockMode() == LockMode.FIRST
@@ -230,8 +236,9 @@ final class Leaseholders {
   /**
    * Asks another node for something that any replica can answer.
    *
-   * @param keys how many it reads. A hedge costs a quorum read for each, so the budget counts them
-   * @param hedge runs once at most, before the end, if the reply takes longer than most
+   * @param keys how many keys the request reads. A hedge costs a quorum read for each key, so the
+   *     budget counts keys
+   * @param hedge runs at most once, before {@code done}, if the reply takes longer than usual
    */
   void askToRead(
       NodeId other,

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The attempts that this node executes. Thread-safe. */
 final class OpenAttempts {
-  /** More than the time limit of most writers. */
+  /** How much older than a writer a reader starts. It exceeds the time limit of most writers. */
   private static final long READER_SENIORITY_MILLIS = 5000;
 
   private final ClusterState state;
@@ -26,7 +26,10 @@ final class OpenAttempts {
   private final SlotLeases leases;
   private final Leaseholders leaseholders;
 
-  /** By their hybrid times, so that renewals have the same order in each run of a simulation. */
+  /**
+   * The open attempts by their hybrid times. These keys give renewals the same order in each run of
+   * a simulation.
+   */
   private final Map<Long, Attempt> attempts = new ConcurrentHashMap<>();
 
   OpenAttempts(
@@ -43,8 +46,8 @@ final class OpenAttempts {
   }
 
   /**
-   * The age of a transaction that begins now. A reader starts older than the writers, or it would
-   * give way to one after the other. It cannot starve them, because it locks keys only after writes
+   * The age of a transaction that begins now. A reader starts older than the writers, or one writer
+   * after another would abort it. It cannot starve them, because it locks keys only after writes
    * have succeeded.
    */
   KeyLocks.Age newAge(TransactionSpec spec) {
@@ -68,8 +71,8 @@ final class OpenAttempts {
   }
 
   /**
-   * The other attempt of a forwarded command; null if that cannot have run. Each goes to the
-   * leaseholder of its first key.
+   * Returns the retry guard of a forwarded command; null if its other attempt cannot have run. Each
+   * attempt goes to the leaseholder of the command's first key.
    */
   @Nullable RetryGuard otherAttempt(Transaction<?> work, List<Key> keys) {
     int slot = keys.isEmpty() ? 0 : keys.get(0).slot();
@@ -77,7 +80,7 @@ final class OpenAttempts {
     return local.writes().toCheck(work.retryGuard(), heldSince);
   }
 
-  /** Renews their locks. */
+  /** Renews the locks of all open attempts. */
   void tick(long nowNanos) {
     attempts.values().forEach(attempt -> attempt.tick(nowNanos));
   }

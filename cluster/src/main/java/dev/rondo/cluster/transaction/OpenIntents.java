@@ -19,13 +19,16 @@ import java.util.Set;
 
 /**
  * The write intents on this node's keys that are about to end, with the requests that wait for
- * that. Either a live executor <i>tends</i> an intent, or it is being resolved. The limits of the
- * connections bound the requests. Thread-safe.
+ * their end. Either a live executor <i>tends</i> an intent, or it is being resolved. The limits of
+ * the connections bound the requests. Thread-safe.
  */
 final class OpenIntents {
   /** Ends an intent that no executor tends. */
   interface Resolving {
-    /** Starts; its completion follows, whether the intent has ended or not. */
+    /**
+     * Starts to resolve an intent. {@code done} completes when this try is over, whether or not the
+     * intent has ended.
+     */
     void resolve(Key key, WriteIntent intent, Completion<Done> done);
 
     /** Ends the intents of many keys in the background, with one decision. */
@@ -47,7 +50,10 @@ final class OpenIntents {
   @GuardedBy("this")
   private final Set<Place> open = new HashSet<>();
 
-  /** Apart from the others, so that a tick does not visit every key of a large transaction. */
+  /**
+   * The intents that requests wait for. They are kept apart from {@link #open}, so that a tick does
+   * not visit every key of a large transaction.
+   */
   @GuardedBy("this")
   private final Map<Place, List<Waiter>> awaited = new LinkedHashMap<>();
 
@@ -61,7 +67,10 @@ final class OpenIntents {
     open.add(new Place(key, intent));
   }
 
-  /** As {@link WriteIntentException.Waiting#await}. */
+  /**
+   * Waits for the end of a write intent, and starts to resolve it if no executor tends it; see
+   * {@link WriteIntentException.Waiting#await}.
+   */
   void await(WriteIntentException blocked, long deadlineNanos, Completion<Done> done) {
     if (timers.nowNanos() - deadlineNanos >= 0) {
       done.failure(blocked);
@@ -80,24 +89,30 @@ final class OpenIntents {
     }
   }
 
-  /** No executor tends the intents of some keys. */
+  /** Resolves the intents of some keys, because no executor tends them any more. */
   void abandoned(WriteIntent intent, List<Key> keys) {
     if (keys.size() <= KeyLocks.MANY_KEYS) {
       keys.forEach(key -> abandoned(key, intent));
     } else {
       resolver.resolveAll(intent, keys);
-      keys.forEach(key -> ended(key, intent)); // a request resolves its own key sooner
+      // wake the waiting requests, because each resolves its own key sooner
+      keys.forEach(key -> ended(key, intent));
     }
   }
 
-  /** After a failure, those that still wait begin anew. */
+  /**
+   * Resolves the intent of one key. After a failure and a pause, the waiting requests start again.
+   */
   private void abandoned(Key key, WriteIntent intent) {
     Runnable wake = () -> ended(key, intent);
     resolver.resolve(
         key, intent, Completions.of(gone -> wake.run(), cause -> deadlines.afterPause(wake)));
   }
 
-  /** An intent has ended, or its end has failed; those that wait may run on this thread. */
+  /**
+   * Wakes the requests that wait for an intent, after it has ended or ending it has failed. They
+   * may run on this thread.
+   */
   void ended(Key key, WriteIntent intent) {
     List<Waiter> waiters;
     synchronized (this) {
@@ -111,7 +126,7 @@ final class OpenIntents {
   }
 
   /**
-   * Fails those that have waited too long.
+   * Fails the requests that have waited too long.
    *
    * @param earlyNanos see {@link KeyLocks#tick}
    */

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class Parts {
   private static final int IN_FLIGHT = 2;
 
-  /** What the failure of a part means for those that have not begun. */
+  /** What happens to the parts that have not begun when one part fails. */
   enum AfterFailure {
     SKIP,
     CONTINUE
@@ -85,7 +85,10 @@ final class Parts {
             }));
   }
 
-  /** Some lease may move during every attempt of a long transaction, so that must not end it. */
+  /**
+   * Sends a part, and retries it until the deadline while it is refused as unavailable. Some lease
+   * may move during every attempt of a long transaction, so that must not end the attempt.
+   */
   private void insist(Consumer<Completion<Done>> part, long deadlineNanos, Completion<Done> done) {
     Consumer<ClusterException> refused =
         cause -> {
@@ -99,7 +102,10 @@ final class Parts {
     soon(() -> part.accept(Completions.orElseOn(ClusterException.class, done, refused)));
   }
 
-  /** Keys that one write can take stay together, because a replica applies them atomically. */
+  /**
+   * Divides items into parts. Keys that one write can take stay together, because a replica applies
+   * them atomically.
+   */
   private <I> List<List<I>> divide(List<I> items, Function<I, Key> key) {
     List<List<I>> parts = new ArrayList<>();
     List<I> part = new ArrayList<>();

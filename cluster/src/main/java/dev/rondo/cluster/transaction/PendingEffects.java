@@ -24,7 +24,7 @@ final class PendingEffects {
   @GuardedBy("this")
   private long last;
 
-  /** Returns the number for {@link #end}. */
+  /** Registers a transaction, and returns the number to pass to {@link #end}. */
   synchronized long begin() {
     open.add(++last);
     return last;
@@ -41,7 +41,9 @@ final class PendingEffects {
     due.forEach(Runnable::run);
   }
 
-  /** Runs a task once those that have begun have ended. Later ones do not delay it. */
+  /**
+   * Runs a task once all transactions that are pending now have ended. Later ones do not delay it.
+   */
   void await(Runnable task) {
     synchronized (this) {
       if (!open.isEmpty()) {

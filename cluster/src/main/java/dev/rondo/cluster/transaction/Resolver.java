@@ -35,19 +35,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the transactions that their executors have left open. The transaction table decides each:
- * this node's own copies only say where to look. Thread-safe.
+ * Ends the transactions that their executors have left open. The transaction table decides each
+ * outcome; this node's own copies only say where to look. Thread-safe.
  */
 final class Resolver implements OpenIntents.Resolving {
   private static final Logger LOG = LoggerFactory.getLogger(Resolver.class);
 
-  /** An older record of a transaction table has probably lost its executor. */
+  /** The age from which a transaction record has probably lost its executor. */
   private static final long OLD_MILLIS = 5000;
 
-  /** With four sweeps a second, all transaction tables are seen in half a minute. */
+  /**
+   * How many transaction tables one sweep checks. At four sweeps per second, all are seen in half a
+   * minute.
+   */
   private static final int SLOTS_PER_SWEEP = 128;
 
-  /** Longer than the time between two sweeps of a transaction table. */
+  /**
+   * How long a stuck transaction is reported. It exceeds the time between two sweeps of a
+   * transaction table.
+   */
   private static final long STUCK_MILLIS = 60_000;
 
   private record Failure(StuckTransaction what, long forgetNanos) {}
@@ -64,7 +70,7 @@ final class Resolver implements OpenIntents.Resolving {
   private final Set<WriteIntent> finishing = ConcurrentHashMap.newKeySet();
 
   /**
-   * The write intents whose transaction tables are being asked, with those that wait for the
+   * The write intents whose transaction tables are being asked, with the callers that wait for the
    * answer.
    */
   @GuardedBy("this")
@@ -73,7 +79,7 @@ final class Resolver implements OpenIntents.Resolving {
 
   private final AtomicReference<@Nullable Failure> lastFailure = new AtomicReference<>();
 
-  /** Used only by the thread that sweeps. */
+  /** The slot at which the next sweep begins; used only by the thread that sweeps. */
   private int nextSlot;
 
   Resolver(
@@ -94,8 +100,8 @@ final class Resolver implements OpenIntents.Resolving {
   }
 
   /**
-   * Ends an intent if this node's copy of a key has it. Those of the transaction's other keys
-   * follow.
+   * Ends an intent if this node's copy of a key has it. If the transaction has committed, its other
+   * keys are finished afterwards.
    */
   @Override
   public void resolve(Key key, WriteIntent intent, Completion<Done> done) {
@@ -113,7 +119,10 @@ final class Resolver implements OpenIntents.Resolving {
             }));
   }
 
-  /** After a failure, the intents stay until a request or a sweep meets them. */
+  /**
+   * Resolves the intents of many keys with one decision. After a failure, the intents stay until a
+   * request or a sweep meets them.
+   */
   @Override
   public void resolveAll(WriteIntent intent, List<Key> keys) {
     Completion<Done> logged =
@@ -176,7 +185,8 @@ final class Resolver implements OpenIntents.Resolving {
   }
 
   /**
-   * Finds out whether a transaction is committed and not finished. If not, it can commit no longer.
+   * Finds the record of a transaction that is committed and not finished. If there is none, the
+   * transaction can no longer commit.
    */
   void decide(WriteIntent intent, Completion<Optional<TransactionRecord>> done) {
     synchronized (this) {
@@ -240,8 +250,8 @@ final class Resolver implements OpenIntents.Resolving {
   }
 
   /**
-   * Lets a transaction leave its transaction table. A majority of each key must have the end of its
-   * intent.
+   * Lets a transaction's record be removed from its table. A majority of each key's replicas must
+   * already have the end of the intent.
    */
   void forget(WriteIntent intent) {
     leaseholders.atTable(

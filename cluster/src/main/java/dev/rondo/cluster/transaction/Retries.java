@@ -13,9 +13,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether a transaction gets another attempt, and what that reads and locks first. */
+/**
+ * Decides whether a transaction gets another attempt, and which keys that attempt reads and locks
+ * first.
+ */
 final class Retries {
-  /** A reader disturbs no writer at first. */
+  /**
+   * How many conflicts a reader accepts before it locks its keys. Until then it delays no writer.
+   */
   private static final int CONFLICTS_BEFORE_A_READER_LOCKS = 2;
 
   /** Whether a slot is available to a transaction, or is likely to be before a deadline. */
@@ -36,20 +41,29 @@ final class Retries {
   private long leadMillis;
 
   /**
-   * The key that ended the last attempt. It is locked first: only an attempt without keys can wait
-   * for an older one.
+   * The key that ended the last attempt. It is locked first, because only an attempt that holds no
+   * keys can wait for an older one.
    */
   private @Nullable Key awaited;
 
-  /** Null for a script that has met no failure yet, because it may run for long. */
+  /**
+   * The deadline for further attempts. A script has none until its first failure, because it may
+   * run for a long time.
+   */
   private @Nullable Long deadlineNanos;
 
-  /** Time in queues does not count towards the deadline, until this limit. */
+  /**
+   * The latest possible deadline. Time spent in the queues of keys extends the deadline up to this
+   * limit.
+   */
   private final long limitNanos;
 
   private long readingSinceNanos;
 
-  /** Whether the open attempt follows one that gave way, so that it begins in a queue. */
+  /**
+   * Whether the previous attempt yielded to an older lock, so that the current one begins in a
+   * queue.
+   */
   private boolean hasGivenWay;
 
   Retries(Deadlines deadlines, Outlook outlook, TransactionCounts counts, TransactionSpec spec) {
@@ -69,7 +83,7 @@ final class Retries {
     readingSinceNanos = deadlines.nowNanos();
   }
 
-  /** The attempt has spent its time in queues that advanced, so the deadline moves by as much. */
+  /** Extends the deadline by the time that the attempt has spent in advancing queues. */
   void hasQueued() {
     long nowNanos = deadlines.nowNanos();
     if (!spec.isScript()) {
@@ -95,7 +109,10 @@ final class Retries {
     return leadMillis;
   }
 
-  /** A transaction that has lost a whole attempt to expiry gets its time limit anew, once. */
+  /**
+   * Sets how far ahead the next attempt's time is. The first lead also restarts the time limit,
+   * because the transaction has lost a whole attempt to an expiry.
+   */
   void lead(long millis) {
     if (leadMillis == 0 && millis > 0) {
       deadlineNanos = deadlines.of(known.size(), 0);
@@ -108,7 +125,8 @@ final class Retries {
   }
 
   /**
-   * Runs {@code again} after a failed attempt if another may succeed. Otherwise fails {@code done}.
+   * Runs {@code again} after a failed attempt if another attempt may succeed. Otherwise fails
+   * {@code done}.
    *
    * @param read the keys that the attempt has read
    */
@@ -133,7 +151,7 @@ final class Retries {
       counts.retries.increment();
       deadlines.afterPause(again);
     } else {
-      // without its subclass, on which a caller would act again
+      // drop the exception's subclass, which would make a caller retry or redirect again
       done.failure(ClusterException.unavailable(String.valueOf(failure.getMessage())));
     }
   }

@@ -23,21 +23,21 @@ import java.util.function.LongFunction;
 /**
  * The result of a {@link LeaseholderRequest.Read}. Its receiver closes the rows.
  *
- * @param rows in the order of the keys, with tombstones
+ * @param rows the rows in the order of the keys, with tombstones
  * @param isLeased whether a writer's keys were all read under their leases
  * @param isSnapshot whether they were read at one moment
- * @param ageNanos for how long none of them had changed when the last was read; 0 if unknown
+ * @param ageNanos how long all rows had been unchanged when the last was read; 0 if unknown
  */
 record Rows(List<Held> rows, boolean isLeased, boolean isSnapshot, long ageNanos) {
-  /** A larger value is sent only when it is needed. */
+  /** A value above this size is sent only if the work needs it. */
   private static final long SMALL_BYTES = 64 << 10;
 
-  /** After so many bytes, a reply has only versions. */
+  /** Once a reply has reached this size, its remaining rows carry only their versions. */
   private static final long MAX_BYTES = 16 << 20;
 
   private static final byte[] NOTHING = {};
 
-  /** Whether encoding them may wait for the disk, or takes long. */
+  /** Whether encoding these rows may wait for the disk or take long. */
   boolean isHeavy() {
     for (Held row : rows) {
       Entry entry = row.entry();

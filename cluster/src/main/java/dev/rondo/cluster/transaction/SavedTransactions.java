@@ -20,13 +20,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SavedTransactions {
   /**
-   * @param remaining its keys that were not asked for yet
+   * A committed transaction.
+   *
+   * @param remaining the transaction's keys that have not been finished yet
    */
   private record Committed(long nowMillis, Map<Key, UsedKey> remaining) {}
 
   private final Function<Key, Optional<Entry>> rows;
 
-  /** At most the transactions that were in flight. */
+  /**
+   * The transactions that were looked up. The map is bounded by those in flight at the snapshot.
+   */
   private final Map<WriteIntent, Committed> known = new HashMap<>();
 
   /**
@@ -37,8 +41,8 @@ public final class SavedTransactions {
   }
 
   /**
-   * A row of the snapshot with the effects of the transaction whose write intent it has, if that
-   * was committed. To be called once for each key.
+   * Returns a row of the snapshot after its write intents are resolved: with the effects of each
+   * transaction that had committed. Must be called only once for each key.
    */
   public Entry finished(Key key, Entry row) {
     Entry result = row;
@@ -65,7 +69,7 @@ public final class SavedTransactions {
     return result;
   }
 
-  /** A transaction that was not committed changes no key. */
+  /** Reads a transaction's record. One that was not committed yields no keys to change. */
   private Committed read(WriteIntent intent) {
     @Nullable Entry table =
         rows.apply(TransactionTable.keyOf(intent)).filter(row -> !row.isTombstone()).orElse(null);

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param origin see {@link Transaction#origin}
  * @param turn see {@link Transaction#turn}
- * @param fence of a direct write
+ * @param fence the fence that a direct write must check
  */
 record TransactionClient(long origin, WriteOrder.@Nullable Turn turn, Fence fence) {
   static final TransactionClient NONE = new TransactionClient(0, null, Fence.NONE);

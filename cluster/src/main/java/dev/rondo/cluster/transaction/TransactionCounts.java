@@ -2,7 +2,7 @@ package dev.rondo.cluster.transaction;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** What the transactions over several keys have done on this node since its start. Thread-safe. */
+/** Counters of the multi-key transactions on this node since its start. Thread-safe. */
 public final class TransactionCounts {
   final LongAdder commits = new LongAdder();
   final LongAdder conflicts = new LongAdder();

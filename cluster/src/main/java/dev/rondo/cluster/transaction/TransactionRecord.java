@@ -10,7 +10,7 @@ import java.util.List;
  * table".
  *
  * @param nowMillis the time at which its work ran
- * @param keys those that have its write intent
+ * @param keys the keys that have its write intent
  */
 record TransactionRecord(long nowMillis, List<UsedKey> keys) {
   private static final int VERSION = 1;

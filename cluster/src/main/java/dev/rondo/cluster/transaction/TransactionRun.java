@@ -15,11 +15,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs work that must not wait, such as a command on an event loop. If it needs a key or a page
- * that is not there, it is stopped, and runs again when that has come. A MULTI first continues with
- * its other commands, so that one run finds many missing pages.
+ * that has not been fetched, it is stopped, and runs again when the data has arrived. A MULTI first
+ * continues with its other commands, so that one run finds many missing pages.
  */
 final class TransactionRun<T extends @Nullable Object> implements OpenTransaction.Host {
-  /** Stops the work. It is no exception, because EXEC would make that a reply and continue. */
+  /**
+   * Stops the work. It is an Error, because EXEC would turn an exception into a reply and continue.
+   */
   private static final class Suspended extends Error {
     private static final long serialVersionUID = 1L;
 
@@ -31,7 +33,7 @@ final class TransactionRun<T extends @Nullable Object> implements OpenTransactio
     }
   }
 
-  /** A reply to each may have 4 MB. */
+  /** The most page requests in flight for one run, because each reply may have 4 MB. */
   private static final int MAX_PAGE_REQUESTS = 32;
 
   private final Replica local;
@@ -123,7 +125,10 @@ final class TransactionRun<T extends @Nullable Object> implements OpenTransactio
     throw new Suspended(mayContinue);
   }
 
-  /** Its changes are about as large as its request, which is counted. */
+  /**
+   * Reserves nothing. A command's changes are about as large as its request, which is already
+   * counted.
+   */
   @Override
   public boolean reserve(long bytes) {
     return true;

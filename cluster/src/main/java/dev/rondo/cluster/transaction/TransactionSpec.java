@@ -8,12 +8,12 @@ import dev.rondo.storage.key.Key;
 import java.util.List;
 
 /**
- * What a transaction is.
+ * The description of a transaction.
  *
- * @param keys those that are known in advance
- * @param level of its writes, or of its reads if it reads at their level
+ * @param keys the keys that are known in advance
+ * @param level the consistency level of its writes, or of its reads if it reads at the read level
  * @param kind OPTIMISTIC for work on a thread that may wait, such as a script
- * @param validatesReads whether work that only reads needs one moment
+ * @param validatesReads whether read-only work must see a snapshot of its keys
  */
 record TransactionSpec(
     List<Key> keys,

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A slot's transaction records, in a hash. It decides the transactions whose write intents name its
- * slot: {@code cluster/TRANSACTIONS.md}, "The transaction table". It is read and written as any
+ * slot: {@code cluster/TRANSACTIONS.md}, "The transaction table". It is read and written like any
  * other key. Pure.
  */
 final class TransactionTable {
@@ -28,10 +28,16 @@ final class TransactionTable {
   private static final byte PART = 't';
   private static final int PART_NAME_BYTES = 1 + 2 * Long.BYTES + Integer.BYTES;
 
-  /** With many small fields, a write of one transaction is a delta that leaves out the others. */
+  /**
+   * The size of the fields into which a record is split. With many small fields, the write of one
+   * transaction is a delta that omits the other records.
+   */
   private static final int PART_BYTES = 64 << 10;
 
-  /** For each region and slot, the lowest last two bytes of a name that has the slot. */
+  /**
+   * For each region and slot, the last two bytes of the table's name: the lowest value for which
+   * the name hashes to that slot.
+   */
   private static final Map<Integer, char[]> NAMES = new ConcurrentHashMap<>(Map.of(0, names(0)));
 
   private final @Nullable MapElements fields;

@@ -11,13 +11,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Chooses the transaction table of a commit: that of a used key, so that no other nodes need a
- * majority, and if possible one of this node. Small commits in quick succession keep to one table
- * if their slots have the same replicas. One write then adds several records, and removes the
- * finished ones. Thread-safe.
+ * Chooses the transaction table of a commit. It takes the table in the slot of a used key, so that
+ * no further slot needs a majority, and prefers a slot that this node coordinates. Small commits in
+ * quick succession share one table if their slots have the same replicas. One write then adds
+ * several records, and removes the finished ones. Thread-safe.
  */
 final class TransactionTableChoice {
-  // These keep the row of a shared transaction table small, also if its transactions do not finish.
+  // Limits on sharing. They keep the row of a shared transaction table small, even if its
+  // transactions do not finish.
   private static final int MAX_KEYS = 8;
   private static final long MAX_BYTES = 4 << 10;
   private static final int MAX_COMMITS = 64;

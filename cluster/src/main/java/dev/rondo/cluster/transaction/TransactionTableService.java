@@ -32,12 +32,16 @@ final class TransactionTableService {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionTableService.class);
 
   /**
-   * A finished transaction leaves its transaction table with the next commit there. The others
-   * leave together after this time, so that their writes share batches.
+   * How long finished records wait for their removal. A record is removed by the next commit in its
+   * table. The remaining ones are removed together after this time, so that their writes share
+   * batches.
    */
   private static final long FORGET_MILLIS = 1000;
 
-  /** So many transaction tables fill their batches, so they need not wait for more. */
+  /**
+   * Once this many tables have finished records, these are removed without waiting, because the
+   * writes already fill their batches.
+   */
   private static final int ENOUGH_TABLES = 32;
 
   private static final int MAX_BATCHED_BYTES = 8 << 10;
@@ -69,8 +73,8 @@ final class TransactionTableService {
   }
 
   /**
-   * The small commits that an event loop gets in one iteration share a write of their transaction
-   * table.
+   * Adds a transaction record. The small commits that an event loop receives in one iteration share
+   * one write of their transaction table.
    */
   void enter(LeaseholderRequest.Enter asked, Completion<LeaseholderReply> done) {
     Target target = new Target(TransactionTable.keyOf(asked.intent()), asked.lockOwner().level());
@@ -161,7 +165,10 @@ final class TransactionTableService {
     return taken == null ? List.of() : taken;
   }
 
-  /** Removes the finished transactions that are due. After a failure the {@link Resolver} does. */
+  /**
+   * Removes the records of finished transactions when that is due. If the write fails, the {@link
+   * Resolver} removes them later.
+   */
   void tick(long nowNanos) {
     List<Key> due;
     synchronized (this) {

@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 public final class Transactions implements OpenTransaction.Factory {
   private static final Logger LOG = LoggerFactory.getLogger(Transactions.class);
 
-  /** About a tenth of a second of work for a small cluster. */
+  /** The limit of the {@link Admission}: about a tenth of a second of work for a small cluster. */
   private static final int MAX_LOCKED_KEYS = 512;
 
   /** What the scopes of a node have in common. */
@@ -148,7 +148,7 @@ public final class Transactions implements OpenTransaction.Factory {
   /**
    * Runs work that must not wait.
    *
-   * @param keys distinct; the work may use others
+   * @param keys the distinct keys that are known in advance; the work may use others
    * @param kind CLONE if a key may adopt a large collection, otherwise COMMAND
    */
   public <T extends @Nullable Object> void run(
@@ -165,7 +165,8 @@ public final class Transactions implements OpenTransaction.Factory {
     }
     boolean isSpread = !haveOneCoordinator(keys);
     if (turn != null && isSpread) {
-      turn.end(); // it has no order with later writes, which need not wait for other nodes
+      // cross-slot work is not ordered with later writes, so they need not wait for other nodes
+      turn.end();
     }
     CommandGroups.Starter starter =
         new CommandGroups.Starter() {
@@ -185,7 +186,7 @@ public final class Transactions implements OpenTransaction.Factory {
     } else if (!isSpread && work.kind() == Transaction.Kind.ISOLATED && work.origin() == 0) {
       groups.run(keys, consistency.write(), starter, work, done);
     } else {
-      starter.run(work, done); // the workers of one busy queue would fill the admission
+      starter.run(work, done); // no admission: the workers of one busy queue would use up its limit
     }
   }
 
@@ -268,7 +269,7 @@ public final class Transactions implements OpenTransaction.Factory {
     service.answer(forwarded, fence, done);
   }
 
-  /** As {@link WriteIntentException.Waiting#await}. */
+  /** Waits for the end of a write intent; see {@link WriteIntentException.Waiting#await}. */
   public void await(WriteIntentException blocked, long deadlineNanos, Completion<Done> done) {
     intents.await(blocked, deadlineNanos, done);
   }
@@ -296,7 +297,10 @@ public final class Transactions implements OpenTransaction.Factory {
     return counts;
   }
 
-  /** Renews and ends locks and waits; to be called every 10 to 50 ms, by one thread. */
+  /**
+   * Renews and expires locks, and times out waiting requests; to be called every 10 to 50 ms, by
+   * one thread.
+   */
   public void tick(long nowNanos) {
     attempts.tick(nowNanos);
     // a write that gets its key at the last moment still needs its fence and its replicas
