@@ -34,7 +34,8 @@ public final class AllOf<T extends @Nullable Object> implements Completion<Done>
   }
 
   /**
-   * Starts a part for each item at once. The failure is the first one, after all parts have ended.
+   * Starts a part for each item at once. If parts fail, {@code done} receives the first failure
+   * after all parts have ended.
    */
   public static <I> void each(
       Collection<I> items, BiConsumer<I, Completion<Done>> part, Completion<Done> done) {

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 /**
  * What several nodes have answered to one question.
  *
- * @param values of the nodes that answered, in the order in which they were asked
- * @param failures of the other nodes, in the same order
+ * @param values the answers of the nodes that answered, in the order in which they were asked
+ * @param failures the failures of the other nodes, in the same order
  */
 public record Answers<T>(Map<NodeId, T> values, Map<NodeId, Throwable> failures) {
 

@@ -12,7 +12,7 @@ public class ClusterException extends RuntimeException implements WriteOutcome.C
   /** The kinds of failure. */
   public enum Kind {
     /**
-     * The level needs more replicas than a key has: nothing was done, and repeating does not help.
+     * The level needs more replicas than a key has: nothing was done, and retrying does not help.
      */
     TOO_FEW_REPLICAS,
     /** Too few replicas can be reached: nothing was done. */
@@ -69,7 +69,8 @@ public class ClusterException extends RuntimeException implements WriteOutcome.C
   }
 
   /**
-   * The failure of a write at a step that precedes its effects, where a timeout leaves no doubt.
+   * Returns the failure of a write at a step that precedes its effects. Nothing was applied, so a
+   * timeout becomes UNAVAILABLE.
    */
   public static Throwable beforeEffects(Throwable step) {
     return step instanceof ClusterException e && e.kind == Kind.TIMEOUT

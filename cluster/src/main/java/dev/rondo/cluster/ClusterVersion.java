@@ -2,8 +2,8 @@ package dev.rondo.cluster;
 
 /**
  * The versions of the protocol between nodes. Each node reports the one that it speaks. The ring
- * has that of the cluster: it rises when all nodes speak a later one, and enables each {@link
- * Feature} of that version. {@code cluster/RING.md} has the rules.
+ * holds the cluster's version, which rises when all nodes speak a later one, and enables each
+ * {@link Feature} of that version. {@code cluster/RING.md} has the rules.
  */
 public final class ClusterVersion {
   /** The version of this release. */

@@ -68,7 +68,7 @@ public final class Completions {
     };
   }
 
-  /** A completion that passes on results, and does something else without one. */
+  /** A completion that passes on a result, and runs {@code otherwise} in place of any failure. */
   public static <A extends @Nullable Object> Completion<A> orElse(
       Completion<A> done, Runnable otherwise) {
     return orElseOn(Throwable.class, done, failure -> otherwise.run());
@@ -93,7 +93,10 @@ public final class Completions {
     return of(value -> task.run(), cause -> task.run());
   }
 
-  /** As {@link #map}, for a function that may throw: that is a failure. */
+  /**
+   * A completion that passes on the result of a function, or fails with the exception that the
+   * function throws.
+   */
   public static <A extends @Nullable Object, B extends @Nullable Object> Completion<A> attempt(
       Completion<B> done, Function<A, B> function) {
     return then(

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 public final class Invariants {
   private static final Logger LOG = LoggerFactory.getLogger(Invariants.class);
 
-  /** Simulations run side by side, each on one thread. */
+  /** The observer of each thread, because simulations run in parallel, each on one thread. */
   private static final ThreadLocal<@Nullable Consumer<String>> OBSERVER = new ThreadLocal<>();
 
   private Invariants() {}
@@ -21,7 +21,7 @@ public final class Invariants {
   /**
    * Logs a violation as an error, and passes it to this thread's observer.
    *
-   * @param what as for {@link String#format}
+   * @param what a format string, as for {@link String#format}
    */
   @FormatMethod
   public static void violated(String what, Object... details) {

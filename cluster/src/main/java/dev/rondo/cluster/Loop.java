@@ -18,11 +18,13 @@ public final class Loop {
 
   private final Consumer<Loop> turn;
 
-  /** The turns that are due: only the thread that raises it from 0 runs them. */
+  /** The number of turns that are due. Only the thread that raises it from 0 runs them. */
   private final AtomicInteger due = new AtomicInteger();
 
   /**
-   * @param turn never runs beside itself, and sees what the earlier turns did
+   * Creates a loop.
+   *
+   * @param turn never runs concurrently with itself, and sees what the earlier turns did
    */
   public Loop(Consumer<Loop> turn) {
     this.turn = turn;
@@ -40,7 +42,7 @@ public final class Loop {
   /**
    * Runs a step for each item, in their order.
    *
-   * @param width how many steps may be open at a time
+   * @param width how many steps may be in flight at a time
    * @param done completes after all steps, or with the first failure; no step starts after that
    */
   public static <T> void forEach(
@@ -77,8 +79,8 @@ public final class Loop {
   }
 
   /**
-   * Runs a step that cannot fail for one item after the other; it receives a task to run at its
-   * end.
+   * Runs a step that cannot fail for one item after the other. The step receives a task that it
+   * must run when it ends.
    */
   public static <T> void forEach(Collection<T> items, BiConsumer<T, Runnable> step, Runnable done) {
     forEach(

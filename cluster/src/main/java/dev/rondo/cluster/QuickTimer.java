@@ -4,7 +4,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Runs a task every few milliseconds, but only for a while after it was asked to. Waking a thread
- * so often would be the largest cost of a node that waits for no other one. Thread-safe.
+ * at that rate all the time would be the largest cost of a node that is not waiting for other
+ * nodes. Thread-safe.
  */
 public final class QuickTimer {
   static final int PERIOD_MILLIS = 10;
@@ -15,7 +16,7 @@ public final class QuickTimer {
   private final Scheduler scheduler;
   private final Runnable task;
 
-  /** One run is scheduled while this is above 0. */
+  /** How many more times the task runs. One run is scheduled while this is above 0. */
   private final AtomicInteger runsLeft = new AtomicInteger();
 
   public QuickTimer(Scheduler scheduler, Runnable task) {
@@ -23,7 +24,9 @@ public final class QuickTimer {
     this.task = task;
   }
 
-  /** Starts the timer or extends its time. Most calls only read, so each request may make one. */
+  /**
+   * Starts the timer or extends its time. Most calls only read, so every request can afford a call.
+   */
   public void keepRunning() {
     if (runsLeft.get() < RUNS && runsLeft.getAndSet(RUNS) == 0) {
       schedule();

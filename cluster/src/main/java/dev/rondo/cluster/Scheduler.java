@@ -1,6 +1,8 @@
 package dev.rondo.cluster;
 
-/** Runs tasks later: with timers in service, with the event queue in the simulator. Thread-safe. */
+/**
+ * Runs tasks later: with timers in production, with the event queue in the simulator. Thread-safe.
+ */
 public interface Scheduler {
   /** A scheduled task. */
   interface Timer {

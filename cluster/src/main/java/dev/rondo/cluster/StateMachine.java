@@ -4,9 +4,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides, and leaves the doing to a driver. Each event is a method of the subclass that changes
- * the state and notes actions. The driver calls the event and {@link #takeActions} under its lock,
- * and runs the actions without it. Not thread-safe.
+ * A state machine that makes decisions and leaves their execution to a driver. Each event is a
+ * method of the subclass that changes the state and records actions. The driver calls the event and
+ * {@link #takeActions} under its lock, and runs the actions without it. Not thread-safe.
  *
  * @param <A> has a method for each action
  */

@@ -27,12 +27,12 @@ public final class Timers {
     return nanoClock.getAsLong();
   }
 
-  /** As {@link #nowNanos}, in milliseconds. */
+  /** The current monotonic time in milliseconds, with the origin of {@link #nowNanos}. */
   public long monotonicMillis() {
     return nowNanos() / NANOS_PER_MILLI;
   }
 
-  /** The value of {@link #nowNanos} in so many milliseconds. */
+  /** Returns the value that {@link #nowNanos} will have in {@code millis} milliseconds. */
   public long deadlineIn(long millis) {
     return nowNanos() + millis * NANOS_PER_MILLI;
   }
@@ -45,7 +45,7 @@ public final class Timers {
     at(deadlineIn(delayMillis), task);
   }
 
-  /** As {@link #later}, at a deadline. */
+  /** Runs a task at a value of {@link #nowNanos}, under the rules of {@link #later}. */
   public void at(long dueNanos, Runnable task) {
     delayed.add(new Delayed(dueNanos, task));
     needsTicks.run();

@@ -10,7 +10,7 @@
  * {@code hintedhandoff} and {@code antientropy}. The package {@code node} connects all parts.
  *
  * <p>This module, except its package {@code netty}, has no thread, clock, socket, file or
- * randomness of its own: all are passed in, so that the same code runs in service and in the
+ * randomness of its own: all are passed in, so that the same code runs in production and in the
  * simulator. It may use {@code dev.rondo.storage}, and does not know the Redis protocol.
  */
 @NullMarked

@@ -23,19 +23,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Commands that go to another node as one request, with one deadline. Each ends once: with its own
- * reply, or with the failure of the request. It ends on any thread.
+ * Commands that go to another node as one request, with one deadline. Each command ends once: with
+ * its own reply, or with the failure of the request. That may happen on any thread.
  */
 final class CommandBatch implements Requests.Outcome {
   private static final Logger LOG = LoggerFactory.getLogger(CommandBatch.class);
 
-  /** The receiver starts when it has all of a batch. */
+  /** Keeps batches small, because the receiver starts only when it has the whole batch. */
   static final Batcher.Limits LIMITS = new Batcher.Limits(128, 48 << 10);
 
   /**
    * A command that waits for its reply.
    *
-   * @param needsLiveNode whether a suspicion of the node ends it
+   * @param needsLiveNode whether the command fails when the node is suspected
    * @param slow see {@link Forwarder#forwardRead}; null for a command that may write
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -62,14 +62,19 @@ final class CommandBatch implements Requests.Outcome {
   private final List<byte[]> commands;
   private Runnable whenAnswered = () -> {};
 
-  /** Null in the place of each that has ended. Guarded by this, once the batch is sent. */
+  /**
+   * The commands by position; null for each that has ended. Guarded by this, once the batch is
+   * sent.
+   */
   private final List<@Nullable Command> open;
 
-  /** On the monotonic clock. */
+  /** The deadline of the batch, on the monotonic clock. */
   @GuardedBy("this")
   private long deadlineMillis;
 
-  /** The receiver's fence is certain to be closed by then, unless it is renewed. */
+  /**
+   * The monotonic time by which the receiver's fence is certain to be closed, unless it is renewed.
+   */
   @GuardedBy("this")
   private long fencedMillis;
 
@@ -87,13 +92,13 @@ final class CommandBatch implements Requests.Outcome {
     this.commands = Lists.map(batch, Command::bytes);
   }
 
-  /** Whether a reply usually comes within a moment. */
+  /** Whether a reply is expected soon: the commands are not long-running, and the node is near. */
   boolean isQuick() {
     return timeoutMillis < PeerForwarder.LONG_MILLIS && state.isNear(node);
   }
 
   /**
-   * The timeout begins now, so no command inherits the age of an earlier one.
+   * Sends the batch. The timeout begins now, so no command inherits the age of an earlier one.
    *
    * @param answered runs before each reply or failure is passed on
    */
@@ -122,7 +127,9 @@ final class CommandBatch implements Requests.Outcome {
     }
   }
 
-  /** Gives the receiver more time, in milliseconds; 0 if the batch has ended. */
+  /**
+   * Extends the receiver's fence, and returns the granted milliseconds; 0 if the batch has ended.
+   */
   synchronized int renew() {
     long nowMillis = timers.monotonicMillis();
     if (open.isEmpty() || nowMillis >= deadlineMillis) {
@@ -192,7 +199,10 @@ final class CommandBatch implements Requests.Outcome {
     endEach(commands, command -> command.done().failure(cause));
   }
 
-  /** No deadline covers these commands any more, so an exception must not skip the others. */
+  /**
+   * Ends each command, and logs exceptions. No deadline covers these commands any more, so one
+   * exception must not leave the others unanswered.
+   */
   private static <T> void endEach(List<T> ended, Consumer<T> end) {
     for (T each : ended) {
       try {

@@ -13,12 +13,12 @@ import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 
 /**
- * The reads, or the other commands, that one event loop is about to forward. Usually they leave at
- * the end of its iteration.
+ * The reads, or the other commands, that one event loop is about to forward. Usually they are sent
+ * at the end of its iteration.
  *
  * <p>Under load, many small batches would follow each other, and each costs as much as several
- * commands. So, as in Nagle's algorithm, few commands wait a moment for the replies to those that
- * left before them. The more nodes there are, the smaller are the batches even then. Small ones
+ * commands. So, as in Nagle's algorithm, a small number of commands waits briefly for the replies
+ * to the previous batches. With many nodes, batches are small even then. Small batches
  * <i>linger</i> for half as long as those replies took, while the answered clients send again. Used
  * only on its event loop, except for {@link #replied}.
  *
@@ -28,16 +28,21 @@ import java.util.function.LongSupplier;
  * for other nodes by 3 ms, until it is suspected.
  */
 final class CommandOutbox {
-  /** Fewer commands are no load, so none waits for them. */
+  /**
+   * The fewest commands in a round of batches whose replies later commands wait for. Fewer commands
+   * do not indicate load.
+   */
   static final int MIN_AWAITED = 4;
 
-  /** So many commands gain little by waiting for more. */
+  /**
+   * Once this many commands are waiting they are sent, because a larger batch would gain little.
+   */
   static final int ENOUGH_COMMANDS = 64;
 
-  /** Batches with fewer commands on average linger. */
+  /** Batches linger if they average fewer commands than this. */
   static final int SMALL_BATCH = 12;
 
-  /** Fewer batches would save too little for the delay of their replies. */
+  /** The fewest batches that linger. With fewer, the saving would not justify the delay. */
   private static final int MIN_LINGERING = 3;
 
   private static final Duration MAX_WAIT = Duration.ofMillis(3);
@@ -57,7 +62,7 @@ final class CommandOutbox {
   private boolean lingers;
   private long sentNanos;
 
-  /** Those of the last departure that have no reply yet. */
+  /** The batches of the last round that have no reply yet. */
   private final List<CommandBatch> awaited = new ArrayList<>();
 
   CommandOutbox(
@@ -109,14 +114,17 @@ final class CommandOutbox {
     iterations.later(delay, () -> endWait(waiting));
   }
 
-  @SuppressWarnings("ReferenceEquality") // each departure has its own map
+  @SuppressWarnings("ReferenceEquality") // each round of batches has its own map
   private void endWait(Map<NodeId, Batcher<Command>> waiting) {
     if (open == waiting) {
       send();
     }
   }
 
-  /** A batch that fails at once may lead to further commands. */
+  /**
+   * Sends all waiting commands. The state is reset first, because a batch that fails at once may
+   * add further commands.
+   */
   private void send() {
     List<CommandBatch> leaving = new ArrayList<>(batches);
     open.forEach(
@@ -141,8 +149,8 @@ final class CommandOutbox {
   }
 
   /**
-   * The first reply counts, so that a slow command holds up no other. Replies come on the event
-   * loop; after a failure on another thread, the wait ends by itself.
+   * Stops waiting for a batch at its first reply, so that a slow command delays no other. Replies
+   * arrive on the event loop. After a failure on another thread, the timer ends the wait.
    */
   private void replied(CommandBatch batch) {
     if (iterations.currentLoop() == loop && awaited.remove(batch) && awaited.isEmpty() && waits) {

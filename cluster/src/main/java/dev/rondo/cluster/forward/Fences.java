@@ -27,11 +27,15 @@ import org.jspecify.annotations.Nullable;
 
 /** The fences of the batches that this node receives. Thread-safe. */
 public final class Fences {
-  /** A larger step of the wall clock may be a suspension, which stops the monotonic clock. */
+  /**
+   * A step of the wall clock of this size may mean that the machine was suspended, which stops the
+   * monotonic clock.
+   */
   private static final long SUSPENDED_NANOS = 50_000_000;
 
   /**
-   * After a suspension, old batches may look new until their connections have drained or broken.
+   * How long after a suspension new batches get no first grant. Old batches may look new until
+   * their connections have drained or broken.
    */
   private static final long DISTRUST_MILLIS = 10_000;
 
@@ -43,7 +47,7 @@ public final class Fences {
   private final Timers timers;
   private final LongUnaryOperator machineOffset;
 
-  /** Those of the batches that were not answered at once. */
+  /** The fences of the batches that were not answered at once. */
   private final Queue<BatchFence> unanswered = new ConcurrentLinkedQueue<>();
 
   /** Whether a write has met an expired fence since the last tick. */
@@ -92,8 +96,8 @@ public final class Fences {
 
   /**
    * Renews all expired fences once a write has met one; called every 10 to 50 ms. A client's writes
-   * run in their order. If each asked only in its turn, a backlog would advance by one batch per
-   * round trip, and never end.
+   * run in their order. If each write renewed its fence only in its turn, a backlog would advance
+   * by one batch per round trip, and never end.
    */
   public void tick() {
     unanswered.removeIf(fence -> fence.isClosed || fence.isAnswered.getAsBoolean());
@@ -113,7 +117,7 @@ public final class Fences {
     private volatile boolean isClosed;
     private BooleanSupplier isAnswered = () -> true;
 
-    /** Those that wait for the renewal in flight; null without one. */
+    /** The completions that wait for the renewal in flight; null if none is in flight. */
     @GuardedBy("this")
     private @Nullable List<Completion<Done>> waiting;
 

@@ -22,7 +22,7 @@ public final class ForwardReceiver {
   private final Iterations iterations;
   private final ForwardHandler handler;
 
-  /** The commands that are not answered yet. */
+  /** How many accepted commands are not answered yet. */
   private final AtomicInteger accepted = new AtomicInteger();
 
   private volatile boolean isRefusing;
@@ -61,7 +61,10 @@ public final class ForwardReceiver {
     return replies::areComplete;
   }
 
-  /** The command is counted before the flag is read, so that a stop waits or this refuses. */
+  /**
+   * Runs a command unless this node is stopping. The caller has counted the command before the flag
+   * is read here, so either a graceful shutdown waits for it, or it is refused.
+   */
   private void run(
       Message.Timed request,
       byte[] command,

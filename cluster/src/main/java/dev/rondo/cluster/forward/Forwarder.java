@@ -17,17 +17,17 @@ public interface Forwarder {
   void forward(NodeId to, byte[] command, Completion<byte[]> done);
 
   /**
-   * As {@link #forward}, for a transaction or script, which may take long: fails as soon as the
-   * node is suspected.
+   * Forwards a transaction or script, which may take long. Unlike {@link #forward}, it fails as
+   * soon as the node is suspected.
    */
   default void forwardLong(NodeId to, byte[] command, Completion<byte[]> done) {
     forward(to, command, done);
   }
 
   /**
-   * As {@link #forward}, for a command that only reads.
+   * Forwards a command that only reads, with the results of {@link #forward}.
    *
-   * @param slow runs once at most, before the end, if the reply takes longer than most
+   * @param slow runs at most once, before {@code done}, if the reply takes longer than usual
    */
   default void forwardRead(NodeId to, byte[] command, Runnable slow, Completion<byte[]> done) {
     forward(to, command, done);

@@ -13,11 +13,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends clients' commands to other nodes. Those of an event loop leave together from its {@link
- * CommandOutbox}. Thread-safe.
+ * Sends clients' commands to other nodes. The commands of one event loop are sent together from its
+ * {@link CommandOutbox}. Thread-safe.
  */
 public final class PeerForwarder implements Forwarder {
-  /** An hour, because scripts have no time limit. */
+  /** The timeout of a long-running command: an hour, because scripts have no time limit. */
   static final int LONG_MILLIS = 60 * 60 * 1000;
 
   private final ClusterState state;
@@ -26,7 +26,8 @@ public final class PeerForwarder implements Forwarder {
   private final Iterations iterations;
   private final int timeoutMillis;
 
-  // Of each event loop. Reads have no order, so they overtake other commands.
+  // One outbox of each kind for each event loop. Reads need no order, so they may overtake other
+  // commands.
   private final List<CommandOutbox> reads = new ArrayList<>();
   private final List<CommandOutbox> others = new ArrayList<>();
 

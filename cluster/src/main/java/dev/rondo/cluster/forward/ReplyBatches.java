@@ -11,11 +11,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the replies to the commands of a {@link ForwardMessages.ForwardBatch}. Those of one
- * iteration of an event loop leave together, so a slow command delays no other. Thread-safe.
+ * Collects the replies to the commands of a {@link ForwardMessages.ForwardBatch}. The replies that
+ * are ready in one event loop iteration are sent together, so a slow command delays no other.
+ * Thread-safe.
  */
 final class ReplyBatches {
-  /** A frame that the other node gets in two pieces is copied once more. */
+  /**
+   * The size at which replies are sent. It is small, because the receiver has to copy a frame that
+   * arrives in two pieces.
+   */
   private static final int MAX_BYTES = 16 << 10;
 
   private final long id;
@@ -35,7 +39,8 @@ final class ReplyBatches {
   private int unanswered;
 
   /**
-   * Whether {@link #send} is about to be called: at first by the thread that starts the commands.
+   * Whether a call of {@link #send} is already due. It starts true, because the thread that starts
+   * the commands makes the first call.
    */
   @GuardedBy("this")
   private boolean isScheduled = true;

@@ -3,7 +3,7 @@ package dev.rondo.cluster.forward;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.transport.Kind;
 
-/** A forwarded request got no reply. It may have run, and may still do so for a moment. */
+/** A forwarded request got no reply. It may have run, or may still run until its fence closes. */
 public final class UnansweredException extends ClusterException {
   private static final long serialVersionUID = 1L;
 
@@ -15,7 +15,7 @@ public final class UnansweredException extends ClusterException {
   }
 
   /**
-   * For how long after a failure the request's fence may stay open. No client may get {@code
+   * Returns how long after a failure the request's fence may stay open. No client may get {@code
    * TIMEOUT} for a write before that.
    */
   public static long openMillisAfter(Throwable cause) {

@@ -35,7 +35,10 @@ import java.util.function.Supplier;
  * <p>One thread calls {@link #tick}; answers may come on others.
  */
 public final class CleanSlots {
-  /** A restarted replica may have to read the rows to compute their hashes. */
+  /**
+   * How many runs of slots a pass normally compares at once. The number is small, because a
+   * restarted replica may have to read the rows to compute their hashes.
+   */
   private static final int RUNS_AT_ONCE = 2;
 
   /**
@@ -45,20 +48,21 @@ public final class CleanSlots {
   private static final long AFTER_RING_CHANGE_MILLIS = 10_000;
 
   /**
-   * Reads are writes until a pass succeeds, and the first often comes before a grant or before the
-   * new ring. The pause grows by half until new terms begin, because a busy slot may never be
-   * equal.
+   * The pause after the first pass of new terms. It is short, because reads need write-backs until
+   * a pass succeeds, and the first pass often precedes a grant or the new ring. The pause grows by
+   * half after each pass, because the copies of a busy slot may never be equal.
    */
   private static final long FIRST_PAUSE_MILLIS = 10;
 
   private static final long MAX_PAUSE_MILLIS = 3200;
 
   /**
-   * What the members report.
+   * The sources of what this node knows and reports about unfinished writes.
    *
    * @param members all members of the ring, and those that have just left it
-   * @param slotsPassedOn those for which this node may have hints; all while it moves slots
-   * @param slotsBeingWritten those of which this node coordinates a write that has not ended
+   * @param slotsPassedOn the slots for which this node may have hints; all slots while it moves
+   *     some
+   * @param slotsBeingWritten the slots in which this node coordinates a write that has not ended
    */
   public record Sources(
       Supplier<List<NodeId>> members,
@@ -174,8 +178,10 @@ public final class CleanSlots {
   }
 
   /**
-   * The writes are read first, because one that ends meanwhile may leave a hint. The hints are read
-   * twice, because one may be redirected to a target that the first reading has passed.
+   * Returns the slots in which this node may have a write in flight or a hint; all slots if its
+   * ring has another epoch. The writes are read first, because one that ends meanwhile may leave a
+   * hint. The hints are read twice, because one may be redirected to a target that the first
+   * reading has passed.
    */
   private BitSet openSlots(long epoch) {
     BitSet open = sources.slotsBeingWritten().get();

@@ -29,9 +29,9 @@ import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 
 /**
- * Finds out for which slots this node's copy has every acknowledged write: those whose Merkle
- * hashes a majority of the replicas shares, after these have granted this term. An acknowledged
- * write is on a majority as well, so at least one of the equal copies has it, and then all have.
+ * Finds the slots in which this node's copy has every acknowledged write. That is so if a majority
+ * of the replicas has this node's Merkle hash after granting this term. An acknowledged write is on
+ * a majority as well, so at least one of the equal copies has it, and then all have.
  *
  * <p>Compares some runs of slots at a time. A slot that is being written often differs for a
  * moment, and is compared again in the next pass. Anti-entropy repairs lasting differences. One
@@ -108,8 +108,8 @@ public final class CopyComparison {
   }
 
   /**
-   * Neighbouring slots with the same replicas. A run may have gaps, because the slots that a pass
-   * leaves over are scattered, and each would otherwise take a round trip.
+   * Neighbouring slots with the same replicas. A run may have gaps, because the slots that remain
+   * after a pass are scattered, and each would otherwise take a round trip.
    */
   private final class Run {
     private final int first;
@@ -186,7 +186,7 @@ public final class CopyComparison {
           new ReplyCallback<>(RepairMessages.HashesReply.class, done));
     }
 
-    /** Counts one replica's copies. */
+    /** Counts the slots in which one replica's copy equals this node's. */
     private void count(IntPredicate isEqual, Runnable end) {
       BitSet reached = new BitSet();
       for (int index = 0; index >= 0; index = indexes.nextSetBit(index + 1)) {

@@ -25,35 +25,36 @@ import org.jspecify.annotations.Nullable;
  * A refused connection or a suspicion ends nothing, because the leaseholder may still serve
  * clients.
  *
- * <p>For this time after its start, a node grants nothing: it does not remember what its former run
- * granted. For the same reason it grants nothing to a node, and confirms none of its writes, before
- * that node shows that it has heard from this run. The last leaseholder of a slot is remembered
- * after the end of its lease, so that its late writes can be recognized.
+ * <p>For {@link LeaseTimes#GRANTED_MILLIS} after its start, a node grants nothing: it does not
+ * remember what its former run granted. For the same reason it grants nothing to a node, and
+ * confirms none of its writes, before that node shows that it has heard from this run. The last
+ * leaseholder of a slot is remembered after the end of its lease, so that its late writes can be
+ * recognized.
  *
  * <p>One thread at a time changes this object; {@link #leaseholder}, {@link #promisedTerm} and
  * {@link #isSuperseded} may be called on any thread.
  */
 final class GrantedLeases {
   /**
-   * The request of a node.
+   * A node's request for leases.
    *
-   * @param incarnation of the node
-   * @param number of this request; a hybrid time
+   * @param incarnation the incarnation of the sender
+   * @param number the number of this request; a hybrid time
    * @param heard the number of the latest request that this replica answered, as far as the sender
    *     knows; 0 for none
    * @param slots all slots of this replica whose leases the sender has or wants
-   * @param terms of those that it holds
+   * @param terms the terms of the slots that the sender holds
    */
   record Request(long incarnation, long number, long heard, BitSet slots, Terms terms) {}
 
   /**
    * The answer to a request.
    *
-   * @param slots the granted ones
-   * @param after if a free slot was refused because the request's number was too low: the next one
-   *     has to be higher than this; otherwise 0
-   * @param changed another value than in the previous answer if another node may have written to a
-   *     slot of the sender since
+   * @param slots the granted slots
+   * @param after the number that the next request must exceed, if a free slot was refused because
+   *     this request's number was too low; otherwise 0
+   * @param changed a value that differs from that in the previous answer if another node may have
+   *     written to one of the sender's slots since then
    */
   record Answer(BitSet slots, long after, long changed) {
     private static Answer refusal(Requester requester) {
@@ -61,7 +62,7 @@ final class GrantedLeases {
     }
   }
 
-  /** What one node holds, or held last, of a slot. */
+  /** A lease that a node holds, or was the last to hold. */
   private static final class Grant {
     final NodeId node;
     volatile long number;
@@ -89,22 +90,25 @@ final class GrantedLeases {
   private static final class Requester {
     long incarnation;
 
-    /** Of the first request that this run has received from it. */
+    /** The number of the first request that this run has received from the node. */
     final long firstNumber;
 
-    /** Its writes under lower numbers may be older than what a former run of either granted. */
+    /**
+     * The lowest lease number under which the node's writes are confirmed. A lower one may predate
+     * what a former run of either node has granted.
+     */
     volatile long validFrom = Long.MAX_VALUE;
 
-    /** Of the latest request of this run. */
+    /** The number of the latest request that this run has received from the node. */
     long lastNumber;
 
-    /** Renewed for all slots at once. */
+    /** The node's current grant, which is renewed for all its slots at once. */
     final Grant grant;
 
-    /** The slots that it was the last to hold. */
+    /** The slots that the node was the last to hold. */
     final BitSet slots = new BitSet(Slots.COUNT);
 
-    /** Those of them that its present grant includes. */
+    /** The subset of {@link #slots} that the current grant includes. */
     BitSet renewed = new BitSet();
 
     long heard;
@@ -121,7 +125,10 @@ final class GrantedLeases {
       this.heardNanos = nowNanos;
     }
 
-    /** A node also raises its incarnation to refute a suspicion. Then it remembers the answers. */
+    /**
+     * Whether a request comes from a new run of the node. A higher incarnation alone does not show
+     * that: a node also raises it to refute a suspicion, but then still remembers the answers.
+     */
     boolean hasRestarted(Request request) {
       return request.incarnation() > incarnation && !hasHeardThisRun(request);
     }
@@ -143,7 +150,7 @@ final class GrantedLeases {
    */
   private final AtomicLongArray takenAt = new AtomicLongArray(Slots.COUNT);
 
-  /** The highest of these, which saves most writes the look-up. */
+  /** The maximum of {@link #takenAt}, which saves most writes the lookup. */
   private volatile long lastTakenAt;
 
   GrantedLeases(long startedNanos) {
@@ -153,7 +160,7 @@ final class GrantedLeases {
   /**
    * Answers a request.
    *
-   * @param isSwitching the slots of which this node may not grant leases now; null for none
+   * @param isSwitching tests for the slots whose leases this node may not grant now; null for none
    */
   Answer request(NodeId from, Request request, long nowNanos, @Nullable IntPredicate isSwitching) {
     Requester requester = requesters.get(from);
@@ -168,7 +175,8 @@ final class GrantedLeases {
     } else if (request.incarnation() < requester.incarnation) {
       return Answer.refusal(requester);
     } else if (request.number() <= requester.grant.number) {
-      // overtaken by a later request on another connection: what that one got covers this one
+      // a later request on another connection has overtaken this one, so answer with what that
+      // request was granted
       return new Answer(stillGranted(requester, request.slots()), 0, requester.changed);
     }
     if (request.incarnation() > requester.incarnation) {
@@ -200,8 +208,8 @@ final class GrantedLeases {
         continue;
       }
       if (isOther && request.number() <= last.lastTime) {
-        // After a lease that ran out, the sender's clock gets a moment to pass its last time. Or
-        // each failover would set hybrid time ahead of the clocks.
+        // After a lease has expired, the sender's clock gets a moment to pass the lease's last
+        // time. Otherwise each failover would move hybrid time ahead of the wall clocks.
         boolean isOverdue = nowNanos - last.untilNanos > LeaseTimes.CLOCK_SLACK_NANOS;
         after = last.isReturned() || isOverdue ? Math.max(after, last.lastTime) : after;
       } else {
@@ -248,7 +256,8 @@ final class GrantedLeases {
     }
     BitSet added = (BitSet) granted.clone();
     added.andNot(requester.renewed);
-    renew(present, request, nowNanos); // first: others read it as soon as a slot refers to it
+    // renew first, because other threads read the grant as soon as a slot refers to it
+    renew(present, request, nowNanos);
     for (int slot = next(added, 0); slot >= 0; slot = next(added, slot + 1)) {
       bySlot.set(slot, present);
     }
@@ -265,7 +274,8 @@ final class GrantedLeases {
 
   /** Ends the leases that a request does not name any more. */
   private void takeBack(Requester requester, Request request, long nowNanos) {
-    // the leaseholder had no open write when it sent this request, so it gave no later time to any
+    // the leaseholder had no write in flight when it sent this request, so no write has a later
+    // time
     Grant ended = new Grant(requester.grant.node, request.number(), request.number(), nowNanos);
     BitSet returned = (BitSet) requester.slots.clone();
     returned.andNot(request.slots());
@@ -281,8 +291,8 @@ final class GrantedLeases {
   }
 
   /**
-   * Whether the answers reach a node that holds leases. If its requests arrive, but no answer
-   * reaches it, it has no valid lease, and would keep others from getting one.
+   * Whether this replica's answers reach a requester. A node whose requests arrive but that gets no
+   * answers has no valid lease, and would keep other nodes from getting one.
    */
   private static boolean hearsAnswers(Requester requester, long heard, long nowNanos) {
     if (heard > requester.heard) {
@@ -292,7 +302,7 @@ final class GrantedLeases {
     return nowNanos - requester.heardNanos <= LeaseTimes.GRANTED_NANOS;
   }
 
-  /** A client's write of a slot was carried out without a lease. */
+  /** Records that a client's write of a slot was applied without a lease. */
   void writtenWithoutLease(int slot, long nowNanos) {
     Grant last = bySlot.get(slot);
     Requester former = last == null || last.isActive(nowNanos) ? null : requesters.get(last.node);
@@ -320,7 +330,7 @@ final class GrantedLeases {
 
   /**
    * Whether another node may have got the lease of a slot after the writer had it. A writer that
-   * held the lease all the time sends its write again, with a later number.
+   * has held the lease without interruption then sends its write again, with a later number.
    *
    * @param isReplica whether this node's former run may have granted the slot
    */

@@ -26,8 +26,8 @@ final class HeldLeases {
   /**
    * A request to all replicas.
    *
-   * @param lease what a majority would grant by it
-   * @param fromNanos when it began, on the monotonic clock
+   * @param lease the lease that results if a majority grants the request
+   * @param fromNanos when the round began, on the monotonic clock
    * @param machineOffsetNanos the difference between wall clock and monotonic clock at that time
    */
   record Round(Lease lease, long fromNanos, long machineOffsetNanos) {
@@ -38,7 +38,7 @@ final class HeldLeases {
 
   /** What one replica has granted. */
   private static final class Grantor {
-    /** Never changed, only replaced. */
+    /** The granted slots. The set is replaced, never modified. */
     BitSet slots = new BitSet();
 
     @Nullable Round latest;
@@ -47,7 +47,7 @@ final class HeldLeases {
   /** The replicas that have granted a slot's lease: at least as many as are needed. */
   private record Majority(List<Grantor> grantors, int needed) {
 
-    /** The latest round that enough of them granted. */
+    /** Returns the latest round that enough of these replicas have granted; null for none. */
     @Nullable Round round() {
       Round best = null;
       for (int i = 0; i < grantors.size(); i++) {
@@ -104,7 +104,7 @@ final class HeldLeases {
     return bySlot.getPlain(slot) == null ? 0 : 1;
   }
 
-  /** Those of some slots whose lease this node does not hold. */
+  /** Returns the subset of {@code slots} whose lease this node does not hold. */
   BitSet missing(BitSet slots, Predicate<@Nullable Round> isValid) {
     BitSet missing = (BitSet) slots.clone();
     for (Granted granted : byMajority.values()) {
@@ -116,10 +116,10 @@ final class HeldLeases {
   }
 
   /**
-   * A replica has granted leases.
+   * Records the leases that a replica has granted.
    *
-   * @param slots all that it granted in this round
-   * @param replicas of a slot
+   * @param slots all slots that the replica granted in this round
+   * @param replicas returns the replicas of a slot
    */
   void granted(NodeId by, Round round, BitSet slots, IntFunction<List<NodeId>> replicas) {
     Grantor grantor = grantors.computeIfAbsent(by, id -> new Grantor());
@@ -159,7 +159,7 @@ final class HeldLeases {
     }
   }
 
-  /** Finds the majorities of some slots anew. */
+  /** Recomputes the majorities of some slots. */
   private void count(BitSet slots, IntFunction<List<NodeId>> replicas) {
     forgetMajorities(slots);
     int end = 0;

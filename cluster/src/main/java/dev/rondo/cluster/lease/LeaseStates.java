@@ -45,7 +45,7 @@ final class LeaseStates {
   /** The slots that this node should coordinate. */
   private BitSet wanted = new BitSet(Slots.COUNT);
 
-  /** Those of them whose lease it did not hold in the last round. */
+  /** The wanted slots whose lease this node did not hold in the last round. */
   private BitSet missing = new BitSet(Slots.COUNT);
 
   /**
@@ -54,7 +54,7 @@ final class LeaseStates {
    */
   private final long[] wantedAfter = new long[Slots.COUNT];
 
-  /** The highest of these, which saves most answers the look-up. */
+  /** The maximum of {@link #wantedAfter}, which saves most answers the lookup. */
   private long lastWantedAfter;
 
   private long lastRound;
@@ -63,25 +63,32 @@ final class LeaseStates {
   private final Map<NodeId, Heard> heard = new HashMap<>();
   private volatile Terms terms = Terms.NONE;
 
-  /** No new term is lower: a replica may have granted lower numbers to another node. */
+  /**
+   * The lower bound of new terms, because a replica may have granted lower numbers to another node.
+   */
   private long lowestTerm;
 
-  /** Replaced, never changed. */
+  /** The slots that are UP_TO_DATE. The set is replaced, never modified. */
   private volatile BitSet upToDate = new BitSet();
 
-  /** The present terms of the clean slots. A term and its state are so read in one step. */
+  /**
+   * The current terms of the clean slots, so that one read gives both a term and whether it is
+   * clean.
+   */
   private volatile Terms clean = Terms.NONE;
 
   /**
    * The last answer of a replica.
    *
-   * @param number of the latest request that it answered
+   * @param number the number of the latest request that the replica answered
    * @param changed see {@link GrantedLeases.Answer#changed}
    */
   private record Heard(long number, long changed) {}
 
   /**
-   * @param replicas of a slot
+   * Starts with no leases.
+   *
+   * @param replicas returns the replicas of a slot
    */
   LeaseStates(IntFunction<List<NodeId>> replicas) {
     this.replicas = replicas;
@@ -179,10 +186,10 @@ final class LeaseStates {
   }
 
   /**
-   * This node's copies of some slots have every acknowledged write, as a comparison found: they are
-   * UP_TO_DATE.
+   * Marks slots as UP_TO_DATE, after a comparison has found that this node's copies have every
+   * acknowledged write.
    *
-   * @param before the terms when it began; it is void for a slot whose term has ended
+   * @param before the terms when the comparison began; a slot whose term has ended since is skipped
    */
   void setUpToDate(BitSet slots, Terms before) {
     BitSet more = inSameTerm(slots, before);
@@ -190,7 +197,9 @@ final class LeaseStates {
     upToDate = more;
   }
 
-  /** As {@link #setUpToDate}, for slots that were found clean. */
+  /**
+   * Marks slots as clean and UP_TO_DATE, except those whose term has ended since {@code before}.
+   */
   void setClean(BitSet slots, Terms before) {
     setUpToDate(slots, before);
     BitSet unclean = clean.missing(wanted);
@@ -262,7 +271,7 @@ final class LeaseStates {
     return terms.without(held.missing(wanted, isValid));
   }
 
-  /** Those of some slots whose lease this node holds. */
+  /** Returns the subset of {@code slots} whose lease this node holds. */
   BitSet validAmong(BitSet slots, Predicate<HeldLeases.@Nullable Round> isValid) {
     BitSet valid = (BitSet) slots.clone();
     valid.andNot(held.missing(slots, isValid));

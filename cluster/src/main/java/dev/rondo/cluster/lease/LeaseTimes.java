@@ -3,9 +3,9 @@ package dev.rondo.cluster.lease;
 import dev.rondo.storage.version.HybridClock;
 
 /**
- * The duration of leases. The leaseholder counts from before it sent its request, and the replica
- * from when it received it, and longer: so the leaseholder stops first, although the monotonic
- * clocks of both may run at slightly different speeds.
+ * The duration of leases. The leaseholder counts from before it sent its request. The replica
+ * counts from when it received the request, and for longer. So the leaseholder stops first, even if
+ * the two monotonic clocks run at slightly different rates.
  */
 final class LeaseTimes {
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -19,10 +19,13 @@ final class LeaseTimes {
   /** How often a leaseholder renews its leases. */
   static final int RENEWAL_MILLIS = 100;
 
-  /** How long a new round waits at least when there is a reason for it. */
+  /**
+   * The minimum time between rounds, which applies when the wanted slots may have changed or a
+   * lease is awaited.
+   */
   private static final int SHORTEST_ROUND_MILLIS = 20;
 
-  /** By how much the clock of a leaseholder may be set during a lease. */
+  /** How far a leaseholder's wall clock may be adjusted during a lease. */
   private static final int CLOCK_SLACK_MILLIS = 50;
 
   static final long HELD_NANOS = HELD_MILLIS * NANOS_PER_MILLI;

@@ -53,7 +53,10 @@ public final class Leases implements SlotLeases {
 
   private static final int ROUNDS_A_SECOND = 1000 / LeaseTimes.RENEWAL_MILLIS;
 
-  /** A monotonic clock stands still while its machine is suspended, the wall clock does not. */
+  /**
+   * A shift of the wall clock against the monotonic clock by this much ends all held leases. The
+   * machine may have been suspended, which stops only the monotonic clock.
+   */
   private static final long SUSPENDED_NANOS = 50 * NANOS_PER_MILLI;
 
   private final ClusterState state;
@@ -73,11 +76,17 @@ public final class Leases implements SlotLeases {
   private final TermLog log;
   private final Renewals renewals = new Renewals();
 
-  /** The slots that this node gave to itself in the last round, and those with open writes. */
+  /**
+   * The slots that this node granted to itself in the last round, including those with writes in
+   * flight.
+   */
   @GuardedBy("this")
   private BitSet requested = new BitSet(Slots.COUNT);
 
-  /** The encoded slots for each replica, as in the last round; empty to find them anew. */
+  /**
+   * The encoded slots to request from each replica, cached from the last round; empty when they
+   * must be recomputed.
+   */
   @GuardedBy("this")
   private Map<NodeId, byte[]> openRequests = Map.of();
 
@@ -93,10 +102,10 @@ public final class Leases implements SlotLeases {
 
   private volatile long lastRoundNanos;
 
-  /** When rounds last continued after a pause of this process. */
+  /** When rounds last resumed after a pause of this process. */
   private volatile long resumedNanos;
 
-  /** Whether this node may have to hold other slots than before. */
+  /** Whether the set of slots that this node should hold may have changed. */
   private volatile boolean hasChanged = true;
 
   /** Whether a write waits for a lease. */
@@ -105,7 +114,10 @@ public final class Leases implements SlotLeases {
   private volatile boolean isCommitting;
   private volatile long commitBeganNanos;
 
-  /** The compiler would remove reads whose result is never used. */
+  /**
+   * Receives the result of {@link #prefetch}, because the compiler would remove reads whose result
+   * is never used.
+   */
   @SuppressWarnings("UnusedVariable")
   private int checksum;
 
@@ -113,8 +125,11 @@ public final class Leases implements SlotLeases {
   private volatile boolean hasFailed;
 
   /**
-   * @param incarnation of this node
-   * @param slotsBeingWritten those of which this node coordinates a write that has not ended
+   * Starts with no leases.
+   *
+   * @param incarnation supplies this node's incarnation
+   * @param slotsBeingWritten supplies the slots in which this node coordinates a write that has not
+   *     ended
    */
   public Leases(
       ClusterState state,
@@ -147,7 +162,10 @@ public final class Leases implements SlotLeases {
 
   // What the coordinator uses.
 
-  /** Each table has a line of the cache for a few slots. Without branches, the reads overlap. */
+  /**
+   * Touches each slot's entry in each table, where a cache line covers only a few slots. The loop
+   * has no branches, so the cache misses overlap.
+   */
   @Override
   public void prefetch(List<Key> keys) {
     int[] slots = new int[keys.size()];
@@ -292,8 +310,8 @@ public final class Leases implements SlotLeases {
   }
 
   /**
-   * A new replica grants a slot only after SWITCH, in which the last writes of the old leaseholder
-   * still reach it.
+   * Whether a former run of this node may have granted a slot. A new replica grants a slot only
+   * after SWITCH, in which the last writes of the old leaseholder still reach it.
    */
   private boolean mayHaveGranted(int slot) {
     Placement placement = state.placement(slot);
@@ -325,8 +343,8 @@ public final class Leases implements SlotLeases {
   }
 
   /**
-   * A node whose disk does not answer must lose its leases, so that another node gets them. So
-   * leases are renewed only when the commit that the previous round began has succeeded.
+   * Begins a commit, and returns whether the commit of the previous round has succeeded. Leases are
+   * renewed only then: a node whose disk does not respond must lose them to another node.
    */
   private boolean storeAnswers() {
     if (isCommitting) {
@@ -353,16 +371,20 @@ public final class Leases implements SlotLeases {
     }
   }
 
-  /** Whether a commit takes so long that another node should coordinate this node's slots. */
+  /**
+   * Whether a commit has been running for long enough that another node should coordinate this
+   * node's slots.
+   */
   public boolean isStoreStuck() {
     return isCommitting && nanoClock.getAsLong() - commitBeganNanos > MAX_WAIT_NANOS;
   }
 
-  /** Begins a round; returns what sends the requests. */
+  /** Begins a round, and returns the tasks that send its requests. */
   private synchronized List<Runnable> round(long now) {
     if (hasChanged || rounds++ % ROUNDS_A_SECOND == 0) {
       hasChanged = false;
-      states.want(shouldHold.all()); // before a request returns slots
+      // stop using unwanted slots before a request returns their leases
+      states.want(shouldHold.all());
       openRequests = Map.of();
     }
     BitSet wanted = states.wanted();
@@ -371,7 +393,7 @@ public final class Leases implements SlotLeases {
     if (!slots.isEmpty()) {
       slots.and(slotsBeingWritten.get());
       if (!slots.isEmpty()) {
-        isAwaited = true; // by their next leaseholder
+        isAwaited = true; // the next leaseholder waits for these slots, so run the next round soon
       }
     }
     slots.or(wanted);
@@ -393,7 +415,10 @@ public final class Leases implements SlotLeases {
     return requestsTo(mine, terms.encode(), round);
   }
 
-  /** This node's own vote; the others are asked only for slots that it gives to itself. */
+  /**
+   * Casts this node's own vote. The other replicas are asked only for the slots that it grants to
+   * itself.
+   */
   @GuardedBy("this")
   private GrantedLeases.Answer grantToSelf(BitSet slots, Terms terms, long now) {
     local.observe(hybridTime.floorFor(local.nextHybridTime()));
@@ -434,11 +459,12 @@ public final class Leases implements SlotLeases {
     return sending;
   }
 
-  /** For each replica the slots that it has. */
+  /** Returns for each other replica the encoded subset of {@code slots} that it stores. */
   @GuardedBy("this")
   private Map<NodeId, byte[]> bySlotsOfNodes(BitSet slots) {
     Map<NodeId, BitSet> byNode = new HashMap<>();
-    asked.forEach(node -> byNode.put(node, new BitSet())); // returns what it had granted
+    // an empty request returns all leases that the node has granted
+    asked.forEach(node -> byNode.put(node, new BitSet()));
     int end = 0;
     for (int first = slots.nextSetBit(0); first >= 0; first = slots.nextSetBit(end)) {
       end = SlotRuns.endOfSameReplicas(first, slots.nextClearBit(first), state::replicas);
@@ -460,12 +486,12 @@ public final class Leases implements SlotLeases {
     return encoded;
   }
 
-  /** After a failure the next round asks again. */
+  /** Sends one request for leases. It is not retried, because the next round asks again. */
   private void request(NodeId node, Renewals.Series series, HeldLeases.Round round, long answered) {
     requests.send(
         node,
         state.addressOf(node),
-        ConnectionClass.GOSSIP, // as heartbeats: clients' requests must not delay it
+        ConnectionClass.GOSSIP, // like heartbeats, so that clients' requests cannot delay it
         timers.deadlineIn(LeaseTimes.HELD_MILLIS),
         id -> series.request(id, round.lease().number(), answered),
         new Requests.Outcome() {
@@ -484,7 +510,10 @@ public final class Leases implements SlotLeases {
             }
           }
 
-          /** A late request is probably on a congested link, which full ones would keep so. */
+          /**
+           * Keeps to short renewals after a timeout. The link is probably congested, and full
+           * requests would keep it so.
+           */
           @Override
           public void failed(Requests.Failure failure) {
             series.setKnown(failure == Requests.Failure.LATE && state.has(Feature.LEASE_RENEWALS));

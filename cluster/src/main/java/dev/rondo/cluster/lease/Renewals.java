@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Shortens requests for leases that repeat their slots and terms, and restores them at the replica.
  * A {@link LeaseRenewal} becomes exactly the request that it stands for, or counts as lost. So the
- * rules of leases do not depend on it. Thread-safe.
+ * rules of leases do not depend on this class. Thread-safe.
  */
 final class Renewals {
   /** Consecutive requests to one replica that have the same incarnation, slots and terms. */
@@ -31,7 +31,7 @@ final class Renewals {
       this.terms = terms;
     }
 
-    /** One of the requests; a short one if the replica has the slots and terms. */
+    /** Creates a request of the series: a short renewal if the replica has the slots and terms. */
     ForLeases request(long id, long number, long heard) {
       return isKnown
           ? new LeaseRenewal(id, incarnation, number, heard, since)
@@ -43,7 +43,7 @@ final class Renewals {
       isKnown = known;
     }
 
-    /** As {@link SlotRuns} writes them; must not be changed. */
+    /** The slots in the encoding of {@link SlotRuns}; the array must not be modified. */
     byte[] slots() {
       return slots;
     }
@@ -67,7 +67,7 @@ final class Renewals {
     return series;
   }
 
-  /** Ends the series to all other nodes. */
+  /** Ends the series to all nodes that are not in {@code replicas}. */
   synchronized void keepOnly(Set<NodeId> replicas) {
     sent.keySet().retainAll(replicas);
   }

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.function.IntFunction;
 
 /**
- * Encodes a set of slots as runs, because a node's slots are runs: for each run the number of slots
- * before it since the previous one, and its length, as {@link Varint}s.
+ * Encodes a set of slots as runs, because a node's slots are mostly consecutive. Each run is two
+ * {@link Varint}s: the gap since the previous run, and its length.
  */
 final class SlotRuns {
   /** A gap and a length take 3 bytes each at most. */

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 final class TermLog {
   private static final Logger LOG = LoggerFactory.getLogger(TermLog.class);
 
-  /** A node with many tokens has hundreds of ranges. */
+  /** The most ranges of slots in a log line, because a node with many tokens has hundreds. */
   private static final int MAX_RANGES = 8;
 
   private final String self;
@@ -28,7 +28,7 @@ final class TermLog {
     this.self = self;
   }
 
-  /** The terms may have changed. */
+  /** Logs and checks any difference between these terms and the last logged ones. */
   @SuppressWarnings("ReferenceEquality") // terms are replaced only when they change
   void update(Terms terms, long nowNanos) {
     if (terms == logged) {
@@ -43,7 +43,8 @@ final class TermLog {
   }
 
   /**
-   * Since when the present terms are known; {@code nowNanos} if they are not yet. On any thread.
+   * Returns when the current terms were logged, or {@code nowNanos} if they have not been yet. May
+   * be called on any thread.
    */
   @SuppressWarnings("ReferenceEquality")
   long sinceNanos(Terms present, long nowNanos) {

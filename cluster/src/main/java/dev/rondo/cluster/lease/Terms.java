@@ -10,10 +10,10 @@ import java.util.BitSet;
 import java.util.function.BiConsumer;
 
 /**
- * The term in which a node holds each of its slots. Slots that it got together share one, so there
- * are few. Immutable.
+ * The term in which a node holds each of its slots. Slots that it acquired together share a term,
+ * so there are few terms. Immutable.
  *
- * <p>As bytes, for each term: its number, the length of its {@link SlotRuns}, and those.
+ * <p>As bytes, for each term: its number, the length of its encoded {@link SlotRuns}, and the runs.
  */
 final class Terms {
   static final Terms NONE = new Terms(new long[0], new BitSet[0]);
@@ -36,7 +36,7 @@ final class Terms {
     return SlotLeases.NO_TERM;
   }
 
-  /** Those of some slots that have no term. */
+  /** Returns the subset of {@code some} that has no term. */
   BitSet missing(BitSet some) {
     BitSet rest = (BitSet) some.clone();
     Arrays.stream(slots).forEach(rest::andNot);
@@ -44,9 +44,10 @@ final class Terms {
   }
 
   /**
-   * These and one more term.
+   * Returns these terms with one more.
    *
-   * @param begun slots without a term; must not be changed any more
+   * @param begun the slots of the new term, which must have no term yet; the set must not be
+   *     modified afterwards
    */
   Terms with(long number, BitSet begun) {
     Terms more =
@@ -70,7 +71,10 @@ final class Terms {
     return rest;
   }
 
-  /** Passes on each term with those of its slots that have another term, or none, elsewhere. */
+  /**
+   * Passes each term to {@code action}, with those of its slots that do not have that term in
+   * {@code other}.
+   */
   void forEachNotIn(Terms other, BiConsumer<Long, BitSet> action) {
     for (int i = 0; i < numbers.length; i++) {
       BitSet differing = (BitSet) slots[i].clone();

@@ -19,7 +19,7 @@ final class WantedSlots {
     this.state = state;
   }
 
-  /** From now on this node wants none. */
+  /** Makes this node want no leases from now on. */
   void stop() {
     isStopping = true;
   }
@@ -32,7 +32,7 @@ final class WantedSlots {
         && !isMoving(slot);
   }
 
-  /** All of them; the set belongs to the caller. */
+  /** Returns all wanted slots, in a new set that the caller may change. */
   BitSet all() {
     BitSet slots = new BitSet(Slots.COUNT);
     if (isStopping || !state.isReady()) {
@@ -43,7 +43,7 @@ final class WantedSlots {
     boolean isMine = false;
     for (int slot = 0; slot < Slots.COUNT; slot++) {
       List<NodeId> replicas = state.replicas(slot);
-      // a ring shares equal lists
+      // a ring shares one list among slots with equal replicas
       if (replicas != last || slot % LeaseShare.STRIPE_SLOTS == 0) {
         last = replicas;
         isMine = shouldCoordinate(slot, replicas);

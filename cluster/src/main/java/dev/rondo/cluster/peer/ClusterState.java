@@ -58,7 +58,7 @@ public interface ClusterState {
     return region() == 0 ? LeaseActors.ofCluster(leaseName()) : LeaseActors.ofRegion(region());
   }
 
-  /** The number of the region that this scope is; 0 for the whole cluster. */
+  /** The number of this scope's region; 0 for the whole cluster. */
   default int region() {
     return 0;
   }
@@ -127,7 +127,10 @@ public interface ClusterState {
   /** The epoch of the ring in use. */
   long epoch();
 
-  /** The replicas of a slot, the primary first; at most N, fewer when there are fewer nodes. */
+  /**
+   * The replicas of a slot, the primary first; as many as the replication factor, or fewer if there
+   * are fewer nodes.
+   */
   List<NodeId> replicas(int slot);
 
   /**
@@ -193,7 +196,7 @@ public interface ClusterState {
   /** Whether a node is live; always true for this node. */
   boolean isLive(NodeId node);
 
-  /** Whether a node that is not live was so until a moment ago, and may soon be again. */
+  /** Whether a node that is not live was live a moment ago, and may soon return. */
   default boolean wasLiveRecently(NodeId node) {
     return false;
   }
@@ -211,7 +214,10 @@ public interface ClusterState {
     return !isCaughtUp(node);
   }
 
-  /** Whether work waits in a node. It should get no extra work then, and background work yields. */
+  /**
+   * Whether work is queueing up in a node. It should then get no extra work, and background work
+   * yields.
+   */
   default boolean isCongested(NodeId node) {
     return false;
   }
@@ -226,13 +232,16 @@ public interface ClusterState {
    * Whether the sender of a request was unreachable during a SWITCH and still uses the old ring:
    * its reads are refused until it has the new one.
    *
-   * @param epoch of the sender's ring
+   * @param epoch the epoch of the sender's ring
    */
   default boolean missedEpochJump(long epoch) {
     return false;
   }
 
-  /** Whether its writes to a slot are refused for the same reason. */
+  /**
+   * Whether writes to a slot are refused because their sender, whose ring has {@code epoch}, has
+   * missed an epoch jump; see {@link #missedEpochJump}.
+   */
   default boolean refusesWrites(long epoch, int slot) {
     return false;
   }
@@ -244,7 +253,7 @@ public interface ClusterState {
     return senderEpoch <= epoch() && !placement(slot).contains(self());
   }
 
-  /** The live ones of some nodes; the list belongs to the caller. */
+  /** Returns the live nodes among {@code nodes}, in a new list that the caller may change. */
   default List<NodeId> live(List<NodeId> nodes) {
     List<NodeId> live = new ArrayList<>();
     for (NodeId node : nodes) {
@@ -255,7 +264,7 @@ public interface ClusterState {
     return live;
   }
 
-  /** Whether most of some nodes are live. */
+  /** Whether a majority of {@code nodes} is live. */
   default boolean hasMajority(List<NodeId> nodes) {
     return 2 * live(nodes).size() > nodes.size();
   }
@@ -336,8 +345,8 @@ public interface ClusterState {
   }
 
   /**
-   * Whether a read of several keys of a slot runs on their coordinator. It does unless it has to
-   * stay in this data centre, and writes do not.
+   * Whether a multi-key read of one slot runs on the slot's coordinator. It does, unless the read
+   * must stay in this data centre while writes need not.
    */
   default boolean readsSnapshots(int slot, Consistency consistency) {
     List<NodeId> replicas = replicas(slot);
@@ -346,11 +355,11 @@ public interface ClusterState {
   }
 
   /**
-   * Whether a read on its coordinator has the level of reads. It has that of writes if reads need
-   * one replica, or have another coordinator.
+   * Whether a read that runs on its coordinator uses the read level. It uses the write level
+   * instead if reads need only one replica, or have another coordinator than writes.
    */
   default boolean readsAtOwnLevel(Consistency consistency) {
-    List<NodeId> all = replicas(0); // all slots have as many in each data centre
+    List<NodeId> all = replicas(0); // all slots have equally many replicas per data centre
     int readers = replicasOfLevel(consistency.read(), all).size();
     return consistency.read().required(readers) > 1
         && readers == replicasOfLevel(consistency.write(), all).size();
@@ -377,7 +386,7 @@ public interface ClusterState {
   /**
    * The replica that should coordinate a slot: the first one that is live, is caught up and accepts
    * the slot. If there is none, it is the first that is live and caught up, and then the first live
-   * one. So a share never leaves a slot without a coordinator.
+   * one. So lease shares never leave a slot without a coordinator.
    */
   default @Nullable NodeId preferred(int slot, List<NodeId> replicas) {
     NodeId firstLive = null;

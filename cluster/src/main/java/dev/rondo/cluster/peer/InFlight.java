@@ -16,8 +16,8 @@ final class InFlight {
   }
 
   /**
-   * Reserves room for a message. The last one may exceed the limits; otherwise a large one might
-   * never be sent while small ones are.
+   * Reserves room for a message. The last admitted message may exceed the limits, because small
+   * messages could otherwise starve a large one.
    *
    * @return false when there is no room
    */

@@ -12,12 +12,12 @@ public abstract class LeasedState implements ClusterState {
 
   protected LeasedState() {}
 
-  /** Sets the leases, which use this object themselves. */
+  /** Sets the leases. They are set after construction, because they depend on this object. */
   public final void leases(SlotLeases slotLeases) {
     leases = slotLeases;
   }
 
-  /** Sets the test for whether this node's copy does not count. */
+  /** Sets the test for whether this node is recovering, so that its copies do not count. */
   public final void isRecovering(BooleanSupplier isRecovering) {
     this.recovering = isRecovering;
   }
@@ -27,7 +27,10 @@ public abstract class LeasedState implements ClusterState {
     return recovering.getAsBoolean();
   }
 
-  /** The slot's leaseholder, if this node knows it, and otherwise the usual one. */
+  /**
+   * Returns the slot's leaseholder if it is known, live and suits the level, and otherwise the
+   * preferred replica.
+   */
   @Override
   public final @Nullable NodeId writeCoordinator(int slot, Level level) {
     ClusterState scope = scopeOf(level);
@@ -40,7 +43,10 @@ public abstract class LeasedState implements ClusterState {
     return isOfLevel ? leaseholder : ClusterState.super.writeCoordinator(slot, level);
   }
 
-  /** An up-to-date slot needs no clock here, because the read checks the lease itself. */
+  /**
+   * Returns this node for an up-to-date slot without reading the clock, because the read checks the
+   * lease itself.
+   */
   @Override
   public final @Nullable NodeId readCoordinator(int slot, Level level) {
     ClusterState scope = scopeOf(level);

@@ -17,7 +17,7 @@ public final class LinkWindow {
 
   private record Confirmed(long millis, long bytes) {}
 
-  /** At most one for each millisecond. */
+  /** The recent confirmations, at most one element for each millisecond. */
   @GuardedBy("this")
   private final Deque<Confirmed> recent = new ArrayDeque<>();
 

@@ -11,7 +11,9 @@ public final class MessageCost {
 
   private MessageCost() {}
 
-  /** Of sending or receiving a message; one without rows counts as one row. */
+  /**
+   * Estimates the CPU time of sending or receiving a message. One without rows counts as one row.
+   */
   public static long nanosOf(long bytes, int rows) {
     return Math.max(1, rows) * NANOS_PER_ROW + bytes * NANOS_PER_BYTE;
   }

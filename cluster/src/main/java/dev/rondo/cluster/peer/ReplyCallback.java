@@ -18,12 +18,15 @@ public record ReplyCallback<R extends Message.Reply>(
     Class<R> type, Completion<R> done, BooleanSupplier isNeeded, Runnable whenSlow)
     implements Requests.Outcome {
 
-  /** One for a request that fails at once if it cannot be sent. */
+  /** Creates the callback of a request that fails at once if it cannot be sent. */
   public ReplyCallback(Class<R> type, Completion<R> done) {
     this(type, done, () -> false, () -> {});
   }
 
-  /** The same, with what is to be done in each case. */
+  /**
+   * Creates the callback of a request that is not resent, with an action for the reply and another
+   * for any failure.
+   */
   public ReplyCallback(Class<R> type, Consumer<R> replied, Runnable failed) {
     this(type, Completions.of(replied, cause -> failed.run()));
   }

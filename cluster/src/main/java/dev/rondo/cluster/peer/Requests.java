@@ -32,16 +32,19 @@ public final class Requests {
   /** The approximate size of a request without its key and value. */
   private static final long OVERHEAD_BYTES = 200;
 
-  /** With 1, every twentieth read of a healthy cluster would be made twice. */
+  /**
+   * A read is slow after this multiple of the node's 95th percentile. With 1, a healthy cluster
+   * would hedge every twentieth read.
+   */
   private static final int SLOW_FACTOR = 2;
 
   /**
-   * A forwarded read stays in its data centre. Without a limit, a slow node would raise its own
-   * threshold.
+   * The upper limit of the time after which a forwarded read is slow; such a read stays in its data
+   * centre. Without a limit, a slow node would raise its own threshold.
    */
   private static final long MAX_FORWARDED_SLOW_NANOS = 40_000_000;
 
-  /** As for TCP's round-trip time (RFC 6298). */
+  /** A new sample has the weight 1/8 in the smoothed round-trip time, as in TCP (RFC 6298). */
   private static final int SMOOTHING = 8;
 
   private static final long NEVER = Long.MAX_VALUE;
@@ -49,19 +52,19 @@ public final class Requests {
 
   /** Why there is no reply. */
   public enum Failure {
-    /** It was not sent, so the other node did nothing. */
+    /** The request was not sent, so the other node did nothing. */
     UNSENT,
-    /** It was not sent because too many requests are open: the other node did nothing. */
+    /** The request was not sent because too many are in flight, so the other node did nothing. */
     OVERLOADED,
-    /** The connection broke: the other node may have carried it out. */
+    /** The connection broke. The other node may have executed the request. */
     BROKEN,
-    /** There was no reply until the deadline: the other node may have carried it out. */
+    /** No reply arrived before the deadline. The other node may have executed the request. */
     LATE
   }
 
   /**
-   * Receives the end of a request, exactly once, on any thread. Replies to some of its parts come
-   * before that, or meet a failure on another thread.
+   * Receives the end of a request, exactly once, on any thread. Replies to some of the request's
+   * parts may arrive earlier, or concurrently with a failure on another thread.
    */
   public interface Outcome {
     void replied(Message.Reply reply);
@@ -80,8 +83,8 @@ public final class Requests {
     }
 
     /**
-     * Whether a request that could not be sent is repeated until its deadline, because no other
-     * node can answer it, instead of failing at once.
+     * Whether a request that could not be sent is retried until its deadline, because no other node
+     * can answer it, instead of failing at once.
      */
     default boolean retriesUntilDeadline() {
       return false;
@@ -102,7 +105,7 @@ public final class Requests {
     /** When {@link Outcome#slow} is to be called. */
     long slowNanos;
 
-    /** Whether it must be sent again. */
+    /** Whether the next tick must send the request again. */
     volatile boolean unsent;
 
     Pending(
@@ -160,8 +163,10 @@ public final class Requests {
   private final UnaryOperator<Message.Request> envelope;
 
   /**
-   * @param needsTicks runs while something waits for a {@link #tick} in a few milliseconds. Gossip
-   *     does not
+   * Creates an empty table of requests.
+   *
+   * @param needsTicks runs while a request needs a {@link #tick} within a few milliseconds. Gossip
+   *     requests do not need that
    */
   public Requests(
       Transport transport, LongSupplier nanoClock, InFlightLimits limits, Runnable needsTicks) {
@@ -188,7 +193,9 @@ public final class Requests {
     this.envelope = envelope;
   }
 
-  /** The same open requests and limits, for a sender whose messages travel in an envelope. */
+  /**
+   * Returns a view that shares these requests and limits, and wraps each message in an envelope.
+   */
   public Requests in(UnaryOperator<Message.Request> otherEnvelope) {
     return new Requests(this, otherEnvelope);
   }
@@ -253,7 +260,10 @@ public final class Requests {
     }
   }
 
-  /** A request was not sent, although the transport may have accepted it: it waits or ends. */
+  /**
+   * Reports that a request was not sent, although the transport may have accepted it. It is resent
+   * on the next tick if its outcome retries, and otherwise fails.
+   */
   public void unsent(long id) {
     Pending request = pending.get(id);
     if (request == null) {
@@ -276,7 +286,10 @@ public final class Requests {
     return known != null ? known : peers.computeIfAbsent(node, id -> new Peer(limits));
   }
 
-  /** Each part counts as a request, because its command stays in memory. */
+  /**
+   * Reserves room for a request. Each part counts as a request, because its command stays in
+   * memory.
+   */
   private boolean enter(Peer peer, int count, long bytes) {
     if (!all.tryEnter(count, bytes)) {
       return false;
@@ -417,7 +430,7 @@ public final class Requests {
     sendAgain(again);
   }
 
-  /** Skips a node for this round if it accepts nothing. */
+  /** Resends requests. After a node refuses one, its other requests wait for the next tick. */
   private void sendAgain(List<Pending> requests) {
     Set<NodeId> refusing = new HashSet<>();
     for (Pending request : requests) {
@@ -438,7 +451,7 @@ public final class Requests {
     }
   }
 
-  /** Ends up to so many parts of a request; false if none was open. */
+  /** Ends at most {@code parts} parts of a request, and returns false if none was open. */
   private boolean end(Pending request, int parts) {
     int count = request.open.end(parts);
     boolean isLast = request.open.isEmpty() && pending.remove(request.message.id(), request);
@@ -448,7 +461,7 @@ public final class Requests {
     return count > 0;
   }
 
-  /** Whether a request that stores an entry was sent longer ago and has not ended. */
+  /** Whether a request that stores an entry has been in flight for more than {@code millis}. */
   public boolean hasWriteOlderThan(long millis) {
     long before = nanoClock.getAsLong() - millis * NANOS_PER_MILLI;
     return pending.values().stream()

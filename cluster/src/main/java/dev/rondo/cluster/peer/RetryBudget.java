@@ -42,7 +42,8 @@ public final class RetryBudget {
   }
 
   /**
-   * The same for several at once. They may overdraw the budget, because they may exceed its burst.
+   * Takes several extra requests at once if at least one is allowed. They may overdraw the budget,
+   * because their number may exceed its burst size.
    */
   public boolean tryTake(int requests) {
     long has = tokens.get();

@@ -14,10 +14,10 @@ public interface SlotLeases {
   /** After this time, a lease that was not renewed has certainly ended. */
   long LONGEST_MILLIS = 550;
 
-  /** The term of a slot that has none. It is higher than every ballot. */
+  /** The term of a slot that this node does not hold. It is higher than every ballot. */
   long NO_TERM = Long.MAX_VALUE;
 
-  /** A node that never has a lease. */
+  /** The leases of a node that never holds one. */
   SlotLeases NONE =
       new SlotLeases() {
         @Override
@@ -87,21 +87,24 @@ public interface SlotLeases {
    */
   record Lease(long number, long lastTime) {}
 
-  /** Brings what is known of the slots of some keys into the CPU cache. */
+  /** Loads the lease state of some keys' slots into the CPU cache. */
   default void prefetch(List<Key> keys) {}
 
   /** The lease of a slot, if this node holds it now; otherwise null. */
   @Nullable Lease held(int slot);
 
   /**
-   * Tells whether this node {@linkplain #held holds} the lease of a slot at the time of this call.
-   * For many slots that is faster, because the clocks are read once.
+   * Returns a test of whether this node {@linkplain #held holds} a slot's lease at the time of this
+   * call. It is faster for many slots, because the clocks are read only once.
    */
   default IntPredicate heldNow() {
     return slot -> held(slot) != null;
   }
 
-  /** As {@link #held}; null also if another node may have held it since an earlier lease. */
+  /**
+   * Returns the current lease of a slot if this node has held it without interruption since an
+   * earlier lease; otherwise null.
+   */
   default @Nullable Lease renewed(int slot, Lease earlier) {
     Lease held = held(slot);
     return term(slot) <= earlier.number() ? held : null;
@@ -117,7 +120,8 @@ public interface SlotLeases {
   boolean isComing(int slot);
 
   /**
-   * Whether this node has requested the lease of a slot for so long that weak writes do without it.
+   * Whether this node has requested a slot's lease in vain for long enough that weak writes run
+   * without it.
    */
   boolean isOverdue(int slot);
 
@@ -128,8 +132,8 @@ public interface SlotLeases {
 
   /**
    * The term in which this node holds a slot: a hybrid time since which no other node can have held
-   * it. The ballots of former leaseholders are lower. The lease may have run out, and not be
-   * renewed yet.
+   * it. The ballots of former leaseholders are lower. A slot keeps its term while an expired lease
+   * awaits its renewal.
    */
   long term(int slot);
 
@@ -141,7 +145,10 @@ public interface SlotLeases {
     return term;
   }
 
-  /** For how long at least this node has had all its present terms, by its monotonic clock. */
+  /**
+   * Returns a lower bound on how long this node has held all its current terms, by its monotonic
+   * clock.
+   */
   default long ageOfTermsNanos() {
     return 0;
   }
@@ -149,10 +156,15 @@ public interface SlotLeases {
   /** Whether another replica has granted a slot's lease in its present term. */
   boolean hasGranted(NodeId replica, int slot);
 
-  /** Makes this node begin new terms, and returns a hybrid time between the old ones and these. */
+  /**
+   * Makes this node begin new terms, and returns a hybrid time between the old terms and the new
+   * ones.
+   */
   long endTerms();
 
-  /** This node, as a replica, has carried out a client's write of a slot that had no lease. */
+  /**
+   * Records that this node, as a replica, has applied a client's write to a slot that had no lease.
+   */
   void writtenWithoutLease(int slot);
 
   /** The node that holds the lease of a slot, as far as this node knows as one of its replicas. */
@@ -167,7 +179,7 @@ public interface SlotLeases {
   /**
    * Whether this node has granted the lease of a slot to another node since the writer had it.
    *
-   * @param number of the writer's lease
+   * @param number the number of the writer's lease
    */
   boolean isSuperseded(int slot, NodeId writer, long number);
 }
