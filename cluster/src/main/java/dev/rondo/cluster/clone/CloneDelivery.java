@@ -16,8 +16,8 @@ import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.CloneOffer;
 import dev.rondo.cluster.replication.Destination;
 import dev.rondo.cluster.replication.EncodedEntry;
+import dev.rondo.cluster.replication.ReplicaAck;
 import dev.rondo.cluster.replication.ReplicaClient;
-import dev.rondo.cluster.replication.Written;
 import dev.rondo.cluster.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.ReadMessages;
@@ -196,7 +196,8 @@ public final class CloneDelivery {
         offer.fetch(local, key, clone, false, Completions.withoutResult(fetched));
       } else {
         EncodedEntry row = new EncodedEntry(request.version(), offer.encode());
-        client.write(new Destination(node, request.deadlineNanos()), key, row, Written.to(fetched));
+        client.write(
+            new Destination(node, request.deadlineNanos()), key, row, ReplicaAck.to(fetched));
       }
     }
 

@@ -53,7 +53,7 @@ public final class Replication {
 
   private final Iterations iterations;
   private volatile Exports exports = Exports.NONE;
-  private final ReplicaQueues streams;
+  private final ReplicaQueues queues;
 
   private final ReplicaAvailability availability;
   private final PendingWrites deliveries = new PendingWrites();
@@ -86,7 +86,7 @@ public final class Replication {
     this.client = client;
     this.hints = hints;
     this.isSloppy = settings.sloppy();
-    this.streams =
+    this.queues =
         new ReplicaQueues(state, requests, timers, iterations, client, settings.busyWrites());
     this.availability = availability;
     this.leases = leases;
@@ -103,8 +103,8 @@ public final class Replication {
     return fallbackWrites.sum();
   }
 
-  public ReplicaQueues streams() {
-    return streams;
+  public ReplicaQueues queues() {
+    return queues;
   }
 
   /**
@@ -266,7 +266,7 @@ public final class Replication {
       exported.forEach(export -> export.success(Done.DONE));
       List<ReplicaQueues.Shipment> shipments = new ArrayList<>(groups.size());
       groups.forEach(group -> group.start(shipments));
-      streams.send(shipments);
+      queues.send(shipments);
     }
 
     @Override

@@ -11,9 +11,9 @@ import dev.rondo.cluster.quorum.Requirement;
 import dev.rondo.cluster.replication.Destination;
 import dev.rondo.cluster.replication.Outgoing;
 import dev.rondo.cluster.replication.RecordRun;
+import dev.rondo.cluster.replication.ReplicaAck;
 import dev.rondo.cluster.replication.ReplicaQueues.Shipment;
 import dev.rondo.cluster.replication.WriteRecord;
-import dev.rondo.cluster.replication.Written;
 import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.storage.entry.EntryDeltaCodec;
 import java.util.ArrayList;
@@ -180,8 +180,8 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
   }
 
   @Override
-  public void answered(NodeId replica, Written result) {
-    if (result != Written.YES && writes.size() > 1) {
+  public void answered(NodeId replica, ReplicaAck result) {
+    if (result != ReplicaAck.OK && writes.size() > 1) {
       split();
     }
     on(each -> each.answered(replica, result));
@@ -297,9 +297,9 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
         first.part().rows(),
         (row, sent) -> {
           if (EntryDeltaCodec.isDelta(row.bytes())) {
-            node.client.writeOwn(to, row.key(), Written.to(sent));
+            node.client.writeOwn(to, row.key(), ReplicaAck.to(sent));
           } else {
-            node.client.write(to, WriteRecord.of(row), Written.to(sent));
+            node.client.write(to, WriteRecord.of(row), ReplicaAck.to(sent));
           }
         },
         Completions.of(

@@ -7,7 +7,7 @@ import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Placement;
 import dev.rondo.cluster.quorum.Quorum;
 import dev.rondo.cluster.quorum.Requirement;
-import dev.rondo.cluster.replication.Written;
+import dev.rondo.cluster.replication.ReplicaAck;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -217,9 +217,9 @@ final class WriteProgress extends StateMachine<WriteProgress.Actions> {
     }
   }
 
-  void answered(NodeId node, Written result) {
+  void answered(NodeId node, ReplicaAck result) {
     switch (result) {
-      case YES -> {
+      case OK -> {
         set(node, Copy.CONFIRMED);
         countCopy(node);
       }
@@ -231,11 +231,11 @@ final class WriteProgress extends StateMachine<WriteProgress.Actions> {
     decide();
   }
 
-  private void failed(NodeId node, Written result) {
+  private void failed(NodeId node, ReplicaAck result) {
     handOff(node);
     if (!state.isLive(node)) {
       awaitReturn(node);
-    } else if (!isReplica(node) || (result == Written.BROKEN && facts.hasLease())) {
+    } else if (!isReplica(node) || (result == ReplicaAck.BROKEN && facts.hasLease())) {
       // A node that is no replica may know before this node that the plan is cancelled. A
       // connection may be closed for a suspicion that has ended, or fail with its relay.
       pause(node, Copy.AWAITED);

@@ -91,18 +91,18 @@ public interface Transaction<T extends @Nullable Object> {
   }
 
   /** Returns a copy of this work with its client's {@link #origin}, retry guard and turn. */
-  default Transaction<T> by(
+  default Transaction<T> withClient(
       long client, @Nullable RetryGuard retryGuard, WriteOrder.@Nullable Turn turn) {
     return new DescribedTransaction<>(this, kind(), client, retryGuard, turn, lock(), fence());
   }
 
   /** Returns a copy of this work that runs as the owner of a {@link #lock}. */
-  default Transaction<T> under(KeyLocks.@Nullable KeyLock lock) {
+  default Transaction<T> withLock(KeyLocks.@Nullable KeyLock lock) {
     return new DescribedTransaction<>(this, kind(), origin(), retryGuard(), turn(), lock, fence());
   }
 
   /** Returns this work with the given {@link #fence}. */
-  default Transaction<T> behind(Fence fence) {
+  default Transaction<T> withFence(Fence fence) {
     return fence.equals(fence())
         ? this
         : new DescribedTransaction<>(this, kind(), origin(), retryGuard(), turn(), lock(), fence);

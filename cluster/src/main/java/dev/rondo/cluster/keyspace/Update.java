@@ -80,7 +80,7 @@ public interface Update<T extends @Nullable Object> {
    *
    * @param retryGuard see {@link #retryGuard()}
    */
-  static <T extends @Nullable Object> Update<T> by(
+  static <T extends @Nullable Object> Update<T> withClient(
       long client,
       @Nullable RetryGuard retryGuard,
       WriteOrder.@Nullable Turn turn,
@@ -91,7 +91,7 @@ public interface Update<T extends @Nullable Object> {
   }
 
   /** Returns a copy of an update that fails unless the fence is open when it is applied. */
-  static <T extends @Nullable Object> Update<T> behind(Fence fence, Update<T> update) {
+  static <T extends @Nullable Object> Update<T> withFence(Fence fence, Update<T> update) {
     if (fence.equals(Fence.NONE)) {
       return update;
     }

@@ -176,9 +176,9 @@ final class DataPath {
 
   private void runForwarded(NodeId from, ForwardMessages.ForwardBatch batch, ReplyTo replyTo) {
     Fence fence = fences.of(from, batch, replyTo.isRelayed());
-    ReplyTo replies = cluster.keyspace.streams().whileAnswering(from, batch.parts(), replyTo);
+    ReplyTo replies = cluster.keyspace.queues().whileAnswering(from, batch.parts(), replyTo);
     if (state.regions().exist()) {
-      replies = region.keyspace.streams().whileAnswering(from, batch.parts(), replies);
+      replies = region.keyspace.queues().whileAnswering(from, batch.parts(), replies);
     }
     fences.watch(fence, forwarded.run(batch, fence, replies));
   }

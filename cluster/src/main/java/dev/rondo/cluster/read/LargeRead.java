@@ -5,8 +5,8 @@ import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.Destination;
+import dev.rondo.cluster.replication.ReplicaAck;
 import dev.rondo.cluster.replication.ReplicaClient;
-import dev.rondo.cluster.replication.Written;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;
@@ -84,7 +84,7 @@ final class LargeRead {
     AllOf.each(
         stale,
         (node, written) ->
-            client.writeOwn(new Destination(node, deadlineNanos), key, Written.to(written)),
+            client.writeOwn(new Destination(node, deadlineNanos), key, ReplicaAck.to(written)),
         Completions.then(answer, repaired -> check.confirmRepaired(held.entry(), confirmed)));
   }
 

@@ -8,8 +8,8 @@ import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.quorum.Requirement;
 import dev.rondo.cluster.replication.Destination;
 import dev.rondo.cluster.replication.EncodedEntry;
+import dev.rondo.cluster.replication.ReplicaAck;
 import dev.rondo.cluster.replication.ReplicaClient;
-import dev.rondo.cluster.replication.Written;
 import dev.rondo.cluster.transport.Message.ReadKind;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
@@ -171,7 +171,8 @@ final class ReadOperation implements ReadProgress.Facts, ReadProgress.Actions {
         stale,
         Math.max(1, stale.size()),
         (node, written) ->
-            client.write(new Destination(node, deadlineNanos), key, encoded, Written.to(written)),
+            client.write(
+                new Destination(node, deadlineNanos), key, encoded, ReplicaAck.to(written)),
         Completions.then(confirmed, all -> check.confirmRepaired(merged, confirmed)));
   }
 

@@ -8,11 +8,11 @@ import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.BatchCodec;
 import dev.rondo.cluster.replication.Outgoing;
 import dev.rondo.cluster.replication.RecordRun;
+import dev.rondo.cluster.replication.ReplicaAck;
 import dev.rondo.cluster.replication.ReplicaClient;
 import dev.rondo.cluster.replication.ReplicaQueues;
 import dev.rondo.cluster.replication.ReplicaQueues.Shipment;
 import dev.rondo.cluster.replication.WriteService;
-import dev.rondo.cluster.replication.Written;
 import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.ReadMessages;
@@ -36,9 +36,9 @@ final class RegionLink {
   @GuardedBy("this")
   private List<Shipment> waiting = new ArrayList<>();
 
-  private record Export(RecordRun records, Consumer<Written> result) implements Outgoing {
+  private record Export(RecordRun records, Consumer<ReplicaAck> result) implements Outgoing {
     @Override
-    public void answered(NodeId node, Written written) {
+    public void answered(NodeId node, ReplicaAck written) {
       result.accept(written);
     }
 
@@ -86,9 +86,9 @@ final class RegionLink {
   }
 
   /** Sends a record that this node has committed. */
-  void ship(NodeId holder, BatchCodec.Item item, long deadlineNanos, Consumer<Written> result) {
+  void ship(NodeId holder, BatchCodec.Item item, long deadlineNanos, Consumer<ReplicaAck> result) {
     if (holder.equals(state.self())) {
-      here.importRecord(item.record(), Written.from(result));
+      here.importRecord(item.record(), ReplicaAck.from(result));
       return;
     }
     Export export = new Export(new RecordRun(state.epoch(), deadlineNanos, item), result);

@@ -9,8 +9,8 @@ import dev.rondo.cluster.region.Backlog.Item;
 import dev.rondo.cluster.region.BacklogLog.Chunk;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.BatchCodec;
+import dev.rondo.cluster.replication.ReplicaAck;
 import dev.rondo.cluster.replication.WriteRecord;
-import dev.rondo.cluster.replication.Written;
 import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.StoreException;
@@ -259,9 +259,9 @@ final class RegionStream {
         new BatchCodec.Item(WriteMessages.Write.NO_CLIENT, record),
         timers.deadlineIn(timeoutMillis()),
         written -> {
-          if (written == Written.YES) {
+          if (written == ReplicaAck.OK) {
             confirmed(item, sentMillis);
-          } else if (written == Written.FAILED && state.isLive(holder)) {
+          } else if (written == ReplicaAck.FAILED && state.isLive(holder)) {
             boolean isRefused = state.isCaughtUp(holder) && now() - sentMillis < TIMEOUT_MILLIS / 2;
             failed(item, sentMillis, isRefused ? MAX_REFUSING_MILLIS : MAX_FAILING_MILLIS);
           } else {

@@ -15,9 +15,9 @@ import dev.rondo.cluster.peer.Requests;
 import dev.rondo.cluster.replica.ContestedKeys;
 import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.replication.BatchCodec;
+import dev.rondo.cluster.replication.ReplicaAck;
 import dev.rondo.cluster.replication.WriteRecord;
 import dev.rondo.cluster.replication.WriteService;
-import dev.rondo.cluster.replication.Written;
 import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.cluster.transport.RegionMessages.StreamState;
 import dev.rondo.cluster.transport.WriteMessages;
@@ -115,7 +115,7 @@ public final class RegionStreams {
       public void send(WriteRecord record, long deadlineNanos, Completion<Done> done) {
         AllOf.each(
             state.regions().all(),
-            (region, ended) -> insist(region, record, deadlineNanos, ended),
+            (region, ended) -> sendUntilDeadline(region, record, deadlineNanos, ended),
             done);
       }
 
@@ -189,7 +189,7 @@ public final class RegionStreams {
             region.number(), first -> new RegionStream(ofStreams, region, hints));
   }
 
-  private void insist(
+  private void sendUntilDeadline(
       Region region, WriteRecord record, long deadlineNanos, Completion<Done> done) {
     Completion<Done> retrying =
         Completions.orElse(
@@ -199,7 +199,8 @@ public final class RegionStreams {
               if (present == null) {
                 done.success(Done.DONE); // it has left the ring, or is the only one
               } else if (timers.deadlineIn(RETRY_MILLIS) - deadlineNanos < 0) {
-                timers.later(RETRY_MILLIS, () -> insist(present, record, deadlineNanos, done));
+                timers.later(
+                    RETRY_MILLIS, () -> sendUntilDeadline(present, record, deadlineNanos, done));
               } else {
                 done.failure(
                     ClusterException.timeout(
@@ -215,7 +216,7 @@ public final class RegionStreams {
           holder,
           new BatchCodec.Item(WriteMessages.Write.WITHOUT_LEASE, record),
           deadlineNanos,
-          Written.to(retrying));
+          ReplicaAck.to(retrying));
     }
   }
 

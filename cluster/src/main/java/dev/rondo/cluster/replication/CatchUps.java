@@ -45,11 +45,11 @@ final class CatchUps {
         new Destination(node, deadlineNanos),
         key,
         end -> transfer(node, key, end),
-        Written.to(done));
+        ReplicaAck.to(done));
   }
 
-  private void transfer(NodeId node, Key key, Consumer<Written> result) {
-    Completion<Done> done = Written.from(result);
+  private void transfer(NodeId node, Key key, Consumer<ReplicaAck> result) {
+    Completion<Done> done = ReplicaAck.from(result);
     Runnable sendWhole = () -> client.writeWhole(destination(node), key, result);
     Completion<List<byte[]>> send =
         Completions.then(
@@ -62,7 +62,7 @@ final class CatchUps {
                     parts,
                     1,
                     (part, sent) ->
-                        client.send(destination(node), key, part, sendWhole, Written.to(sent)),
+                        client.send(destination(node), key, part, sendWhole, ReplicaAck.to(sent)),
                     done);
               }
             });

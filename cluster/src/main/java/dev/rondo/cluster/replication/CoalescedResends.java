@@ -32,8 +32,8 @@ final class CoalescedResends {
 
   /** The writes that need a transfer which begins later than the present one. */
   private static final class Waiting {
-    List<Waiter<Consumer<Written>>> waiters = new ArrayList<>();
-    @Nullable Consumer<Consumer<Written>> transfer;
+    List<Waiter<Consumer<ReplicaAck>>> waiters = new ArrayList<>();
+    @Nullable Consumer<Consumer<ReplicaAck>> transfer;
   }
 
   /**
@@ -44,9 +44,12 @@ final class CoalescedResends {
    * @param transfer sends the current entry
    */
   void write(
-      Destination to, Key key, Consumer<Consumer<Written>> transfer, Consumer<Written> outcome) {
-    Waiter<Consumer<Written>> waiter = new Waiter<>(outcome);
-    timers.at(to.deadlineNanos(), () -> waiter.end(open -> open.accept(Written.FAILED)));
+      Destination to,
+      Key key,
+      Consumer<Consumer<ReplicaAck>> transfer,
+      Consumer<ReplicaAck> outcome) {
+    Waiter<Consumer<ReplicaAck>> waiter = new Waiter<>(outcome);
+    timers.at(to.deadlineNanos(), () -> waiter.end(open -> open.accept(ReplicaAck.FAILED)));
     Target target = new Target(to.node(), key, to.lease());
     boolean[] isFirst = {false};
     inFlight.compute(
@@ -80,7 +83,7 @@ final class CoalescedResends {
   }
 
   /** Passes the result of a transfer to all writes that need it. */
-  private Consumer<Written> shared(Target target, List<Waiter<Consumer<Written>>> waiters) {
+  private Consumer<ReplicaAck> shared(Target target, List<Waiter<Consumer<ReplicaAck>>> waiters) {
     return result -> {
       ended(target);
       waiters.forEach(waiter -> waiter.end(open -> open.accept(result)));

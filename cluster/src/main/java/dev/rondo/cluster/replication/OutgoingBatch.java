@@ -22,7 +22,7 @@ final class OutgoingBatch implements Requests.Outcome {
   private final Requests requests;
   private final Timers timers;
   private final ReplicaClient client;
-  private final ReplicaQueue stream;
+  private final ReplicaQueue queue;
   private final NodeId node;
   private final List<Outgoing> groups;
   private final int count;
@@ -35,14 +35,14 @@ final class OutgoingBatch implements Requests.Outcome {
       Requests requests,
       Timers timers,
       ReplicaClient client,
-      ReplicaQueue stream,
+      ReplicaQueue queue,
       List<Outgoing> groups) {
     this.state = state;
     this.requests = requests;
     this.timers = timers;
     this.client = client;
-    this.stream = stream;
-    this.node = stream.node();
+    this.queue = queue;
+    this.node = queue.node();
     this.groups = groups;
     int records = 0;
     for (Outgoing group : groups) {
@@ -62,7 +62,7 @@ final class OutgoingBatch implements Requests.Outcome {
       // suspecting the node has failed only the requests that were already in flight
       failed(Requests.Failure.UNSENT);
     } else if (groups.get(0).records().isLarge()) {
-      stream.ended(this, false, timers.nowNanos());
+      queue.ended(this, false, timers.nowNanos());
       groups.forEach(group -> group.split().forEach(this::sendAlone));
     } else {
       boolean isEncoded = before != null && before.bytes.length > 0 && before.groups.equals(groups);
@@ -107,12 +107,12 @@ final class OutgoingBatch implements Requests.Outcome {
   @Override
   public void replied(Message.Reply reply) {
     Status[] statuses = ReplicaClient.statusesIn(reply, count);
-    stream.ended(this, areOk(statuses, 0, statuses.length), timers.nowNanos());
+    queue.ended(this, areOk(statuses, 0, statuses.length), timers.nowNanos());
     int from = 0;
     for (Outgoing group : groups) {
       int to = from + group.records().items().size();
       if (areOk(statuses, from, to)) {
-        group.answered(node, Written.YES);
+        group.answered(node, ReplicaAck.OK);
       } else {
         for (Outgoing write : group.split()) {
           answer(write, statuses[from++]);
@@ -137,14 +137,14 @@ final class OutgoingBatch implements Requests.Outcome {
       case NEEDS_ENTRY ->
           client.writePresent(
               destination(write), itemOf(write).record(), result -> write.answered(node, result));
-      default -> write.answered(node, Written.of(status));
+      default -> write.answered(node, ReplicaAck.of(status));
     }
   }
 
   @Override
   public void failed(Requests.Failure failure) {
-    stream.ended(this, false, timers.nowNanos());
-    groups.forEach(group -> group.answered(node, Written.of(failure)));
+    queue.ended(this, false, timers.nowNanos());
+    groups.forEach(group -> group.answered(node, ReplicaAck.of(failure)));
   }
 
   /** Retries while the replica counts as live, because a slot has too few replicas to spare one. */

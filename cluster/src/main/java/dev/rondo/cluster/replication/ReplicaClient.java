@@ -168,12 +168,12 @@ public final class ReplicaClient {
   }
 
   /** Merges an entry into a copy, on this node or another. */
-  public void write(Destination to, Key key, EncodedEntry entry, Consumer<Written> result) {
+  public void write(Destination to, Key key, EncodedEntry entry, Consumer<ReplicaAck> result) {
     if (!to.node().equals(state.self())) {
       send(to, key, entry.bytes(), () -> writeOwn(to, key, result), result);
       return;
     }
-    Completion<Done> here = Written.from(result);
+    Completion<Done> here = ReplicaAck.from(result);
 
     local.runBySize(
         entry.bytes().length,
@@ -185,7 +185,7 @@ public final class ReplicaClient {
    * Sends a record to another node in a message of its own, whose reply waits for the merge even if
    * that is slow.
    */
-  public void write(Destination to, WriteRecord record, Consumer<Written> result) {
+  public void write(Destination to, WriteRecord record, Consumer<ReplicaAck> result) {
     KeyedRow row = record.onlyRow();
     Runnable needsEntry = () -> writePresent(to, record, result);
     if (row != null) {
@@ -197,7 +197,7 @@ public final class ReplicaClient {
   }
 
   /** Sends this node's present entries instead of a record whose deltas a replica cannot use. */
-  void writePresent(Destination to, WriteRecord record, Consumer<Written> result) {
+  void writePresent(Destination to, WriteRecord record, Consumer<ReplicaAck> result) {
     KeyedRow row = record.onlyRow();
     if (row != null) {
       writeOwn(to, row.key(), result);
@@ -217,7 +217,7 @@ public final class ReplicaClient {
    * Merges this node's present copy into that of another node. If only some recent changes are
    * missing there, only these are sent.
    */
-  public void writeOwn(Destination to, Key key, Consumer<Written> result) {
+  public void writeOwn(Destination to, Key key, Consumer<ReplicaAck> result) {
     if (to.hintFor() != null) {
       writeWhole(to, key, result);
     } else if (local.recent().has(key)) {
@@ -267,8 +267,8 @@ public final class ReplicaClient {
                 node,
                 key,
                 deadlineNanos,
-                until(timers.deadlineIn(MAX_FETCH_MILLIS), Written.from(end))),
-        Written.to(done));
+                until(timers.deadlineIn(MAX_FETCH_MILLIS), ReplicaAck.from(end))),
+        ReplicaAck.to(done));
   }
 
   /**
@@ -280,8 +280,8 @@ public final class ReplicaClient {
     longFetches.write(
         new Destination(node, deadlineNanos),
         key,
-        end -> fetchNow(node, key, deadlineNanos, until(deadlineNanos, Written.from(end))),
-        Written.to(done));
+        end -> fetchNow(node, key, deadlineNanos, until(deadlineNanos, ReplicaAck.from(end))),
+        ReplicaAck.to(done));
   }
 
   /** A completion that fails at a deadline, even if its work continues. */
@@ -374,16 +374,16 @@ public final class ReplicaClient {
    * case, so that its lease is checked: the next leaseholder's version may cover it without
    * containing it.
    */
-  private void writeMissed(Destination to, Key key, Consumer<Written> result) {
+  private void writeMissed(Destination to, Key key, Consumer<ReplicaAck> result) {
     Runnable isCovered =
         to.lease() == WriteMessages.Write.NO_CLIENT
-            ? () -> result.accept(Written.YES)
+            ? () -> result.accept(ReplicaAck.OK)
             : () -> writeWhole(to, key, result);
     missing(to.node(), key, to.deadlineNanos(), sending(to, key, isCovered, result));
   }
 
-  void writeWhole(Destination to, Key key, Consumer<Written> result) {
-    Runnable isGone = () -> result.accept(Written.FAILED);
+  void writeWhole(Destination to, Key key, Consumer<ReplicaAck> result) {
+    Runnable isGone = () -> result.accept(ReplicaAck.FAILED);
     local.encoding().encoded(key, to.hintFor() == null, sending(to, key, isGone, result));
   }
 
@@ -391,15 +391,15 @@ public final class ReplicaClient {
    * @param withoutRow runs if there is nothing to send
    */
   private Completion<Optional<byte[]>> sending(
-      Destination to, Key key, Runnable withoutRow, Consumer<Written> result) {
+      Destination to, Key key, Runnable withoutRow, Consumer<ReplicaAck> result) {
     return Completions.of(
         found ->
             found.ifPresentOrElse(
                 row -> send(to, key, row, () -> writeWhole(to, key, result), result), withoutRow),
-        cause -> result.accept(Written.FAILED));
+        cause -> result.accept(ReplicaAck.FAILED));
   }
 
-  void send(Destination to, Key key, byte[] row, Runnable needsEntry, Consumer<Written> result) {
+  void send(Destination to, Key key, byte[] row, Runnable needsEntry, Consumer<ReplicaAck> result) {
     // a fallback node is no replica, and grants no leases
     long lease = to.hintFor() == null ? to.lease() : WriteMessages.Write.NO_CLIENT;
     send(
@@ -430,7 +430,7 @@ public final class ReplicaClient {
       Destination to,
       LongFunction<Message.Request> write,
       Runnable needsEntry,
-      Consumer<Written> result) {
+      Consumer<ReplicaAck> result) {
     requests.send(
         to.node(),
         state.addressOf(to.node()),
@@ -444,13 +444,13 @@ public final class ReplicaClient {
             if (status == Status.NEEDS_ENTRY) {
               needsEntry.run();
             } else {
-              result.accept(Written.of(status));
+              result.accept(ReplicaAck.of(status));
             }
           }
 
           @Override
           public void failed(Requests.Failure failure) {
-            result.accept(Written.of(failure));
+            result.accept(ReplicaAck.of(failure));
           }
 
           /**

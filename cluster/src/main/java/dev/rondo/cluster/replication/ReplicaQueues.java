@@ -128,10 +128,10 @@ public final class ReplicaQueues {
     int writes = 0;
     for (Shipment shipment : shipments) {
       for (NodeId replica : shipment.replicas()) {
-        ReplicaQueue stream = streamOf(replica);
-        add(shipment.group(), stream, now, leaving);
+        ReplicaQueue queue = queueOf(replica);
+        add(shipment.group(), queue, now, leaving);
         if (!shipment.isHidden()) {
-          stream.addedVisible(isBusy);
+          queue.addedVisible(isBusy);
         }
       }
       writes += shipment.group().records().items().size();
@@ -149,17 +149,17 @@ public final class ReplicaQueues {
       }
     }
     for (Iterator<ReplicaQueue> each = open.iterator(); each.hasNext(); ) {
-      ReplicaQueue stream = each.next();
-      stream.shipments = 0;
-      if (stream.isDue(now)) {
-        leaving.add(stream.take(now));
+      ReplicaQueue queue = each.next();
+      queue.shipments = 0;
+      if (queue.isDue(now)) {
+        leaving.add(queue.take(now));
         each.remove();
       }
     }
     return leaving;
   }
 
-  private ReplicaQueue streamOf(NodeId node) {
+  private ReplicaQueue queueOf(NodeId node) {
     ReplicaQueue known = byNode.get(node);
     return known != null
         ? known
@@ -169,17 +169,17 @@ public final class ReplicaQueues {
                 new ReplicaQueue(id, state.isNear(id), () -> isUnanswered = false, this::batchOf));
   }
 
-  private OutgoingBatch batchOf(ReplicaQueue stream, List<Outgoing> groups) {
-    return new OutgoingBatch(state, requests, timers, client, stream, groups);
+  private OutgoingBatch batchOf(ReplicaQueue queue, List<Outgoing> groups) {
+    return new OutgoingBatch(state, requests, timers, client, queue, groups);
   }
 
   @GuardedBy("this")
-  private void add(Outgoing group, ReplicaQueue stream, long now, List<OutgoingBatch> leaving) {
-    stream.shipments++;
-    if (!stream.isOpen()) {
-      open.add(stream);
+  private void add(Outgoing group, ReplicaQueue queue, long now, List<OutgoingBatch> leaving) {
+    queue.shipments++;
+    if (!queue.isOpen()) {
+      open.add(queue);
     }
-    OutgoingBatch full = stream.add(group, now);
+    OutgoingBatch full = queue.add(group, now);
     if (full != null) {
       leaving.add(full);
     }
@@ -194,11 +194,11 @@ public final class ReplicaQueues {
       int prompt = 0;
       ReplicaQueue best = null;
       for (NodeId replica : shipment.replicas()) {
-        ReplicaQueue stream = streamOf(replica);
-        if (stream.isDue(now)) {
-          prompt += stream.isPrompt(now) ? 1 : 0;
-        } else if (best == null || stream.shipments > best.shipments) {
-          best = stream;
+        ReplicaQueue queue = queueOf(replica);
+        if (queue.isDue(now)) {
+          prompt += queue.isPrompt(now) ? 1 : 0;
+        } else if (best == null || queue.shipments > best.shipments) {
+          best = queue;
         }
       }
       if (best == null || prompt >= shipment.awaited()) {
@@ -215,10 +215,10 @@ public final class ReplicaQueues {
    * @return the receiver that must get the replies instead of {@code replyTo}
    */
   public ReplyTo whileAnswering(NodeId node, int commands, ReplyTo replyTo) {
-    ReplicaQueue stream = streamOf(node);
-    stream.forwarded(commands);
+    ReplicaQueue queue = queueOf(node);
+    queue.forwarded(commands);
     return reply -> {
-      stream.forwarded(-reply.parts());
+      queue.forwarded(-reply.parts());
       replyTo.send(reply);
     };
   }
@@ -238,9 +238,9 @@ public final class ReplicaQueues {
       isBusy = busyWrites == 0 || (periodWrites >= busyWrites && now - concurrentUntilNanos < 0);
       periodWrites = 0;
       periodBeganNanos = now;
-      byNode.values().removeIf(stream -> !stream.isOpen() && !state.isLive(stream.node()));
+      byNode.values().removeIf(queue -> !queue.isOpen() && !state.isLive(queue.node()));
     }
-    return !open.isEmpty() && open.stream().anyMatch(stream -> stream.isDue(now));
+    return !open.isEmpty() && open.stream().anyMatch(queue -> queue.isDue(now));
   }
 
   /** Whether records are deferred. */

@@ -22,11 +22,11 @@ final class TransactionResend {
   private final ReplicaClient client;
   private final Destination to;
   private final WriteRecord changes;
-  private final Consumer<Written> result;
+  private final Consumer<ReplicaAck> result;
   private final List<KeyedRow> rows = new ArrayList<>();
 
   TransactionResend(
-      ReplicaClient client, Destination to, WriteRecord changes, Consumer<Written> result) {
+      ReplicaClient client, Destination to, WriteRecord changes, Consumer<ReplicaAck> result) {
     this.client = client;
     this.to = to;
     this.changes = changes;
@@ -39,7 +39,7 @@ final class TransactionResend {
         changes.rows(),
         1,
         (row, done) -> prepare(row, Completions.map(done, this::add)),
-        Completions.of(all -> send(), cause -> result.accept(Written.FAILED)));
+        Completions.of(all -> send(), cause -> result.accept(ReplicaAck.FAILED)));
   }
 
   private Done add(KeyedRow prepared) {
@@ -79,7 +79,7 @@ final class TransactionResend {
 
   private void prepareLarge(KeyedRow sent, byte[] missed, Completion<KeyedRow> done) {
     if (OfferCodec.isOffer(missed)) {
-      client.writeOwn(to, sent.key(), Written.to(Completions.map(done, fetched -> sent)));
+      client.writeOwn(to, sent.key(), ReplicaAck.to(Completions.map(done, fetched -> sent)));
     } else {
       done.success(new KeyedRow(sent.key(), missed));
     }

@@ -390,8 +390,8 @@ public final class ReplicatedKeyspace implements Keyspace {
   }
 
   /** Returns the queues of the records that wait to be sent to the other replicas. */
-  public ReplicaQueues streams() {
-    return replication.streams();
+  public ReplicaQueues queues() {
+    return replication.queues();
   }
 
   /**
@@ -400,7 +400,7 @@ public final class ReplicatedKeyspace implements Keyspace {
    */
   public void tick(long nowNanos) {
     transactions.tick(nowNanos);
-    streams().tick(nowNanos);
+    queues().tick(nowNanos);
   }
 
   /** Answers the replicas that fetch the clone of a large collection. */

@@ -8,8 +8,8 @@ import dev.rondo.cluster.Timers;
 import dev.rondo.cluster.peer.ClusterState;
 import dev.rondo.cluster.peer.Placement;
 import dev.rondo.cluster.replication.Destination;
+import dev.rondo.cluster.replication.ReplicaAck;
 import dev.rondo.cluster.replication.ReplicaClient;
-import dev.rondo.cluster.replication.Written;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
@@ -70,6 +70,7 @@ public record RowHandover(
   }
 
   private void write(NodeId node, Key key, Completion<Done> done) {
-    client.writeOwn(new Destination(node, timers.deadlineIn(timeoutMillis)), key, Written.to(done));
+    client.writeOwn(
+        new Destination(node, timers.deadlineIn(timeoutMillis)), key, ReplicaAck.to(done));
   }
 }

@@ -101,7 +101,7 @@ final class Attempt implements AutoCloseable {
     leaseholders.ask(
         leaseholder,
         request,
-        client.behind(fence),
+        client.withFence(fence),
         LeaseholderReply.required(Completions.map(done, isDone -> released(leaseholder, keys))));
   }
 

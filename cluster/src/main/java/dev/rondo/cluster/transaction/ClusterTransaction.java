@@ -239,7 +239,7 @@ final class ClusterTransaction implements OpenTransaction {
     attempt.attempt.close();
     Transaction<LeaseholderReply> work = locked -> LeaseholderReply.of(view.apply(locked, false));
     keyspace.transactExclusively(
-        work.by(client.origin(), null, client.turn()).behind(fence()),
+        work.withClient(client.origin(), null, client.turn()).withFence(fence()),
         Completions.of(
             LeaseholderReply.required(done)::success, cause -> done.failure(new Final(cause))));
   }

@@ -218,7 +218,7 @@ final class CommandGroups {
           return Done.DONE;
         };
     line.starter.run(
-        Transaction.of(Transaction.Kind.ISOLATED, all).behind(group.fence()),
+        Transaction.of(Transaction.Kind.ISOLATED, all).withFence(group.fence()),
         Completions.after(ended, group));
   }
 }

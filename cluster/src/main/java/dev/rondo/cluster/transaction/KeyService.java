@@ -425,9 +425,9 @@ final class KeyService {
         client.turn(),
         hasLease ->
             work.choose(hasLease)
-                .by(client.origin(), null, null)
-                .under(holdings.lockOf(lockOwner))
-                .behind(client.fence()),
+                .withClient(client.origin(), null, null)
+                .withLock(holdings.lockOf(lockOwner))
+                .withFence(client.fence()),
         release,
         Completions.after(release, done));
   }

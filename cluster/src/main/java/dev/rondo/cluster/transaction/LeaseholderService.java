@@ -77,7 +77,7 @@ final class LeaseholderService {
           }
           run(
               request,
-              TransactionClient.NONE.behind(fence),
+              TransactionClient.NONE.withFence(fence),
               Completions.<LeaseholderReply, byte[]>map(done, LeaseholderCodec::encode));
         },
         done::failure);

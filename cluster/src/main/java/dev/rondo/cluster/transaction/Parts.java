@@ -66,7 +66,7 @@ final class Parts {
                     next.success(Done.DONE);
                   });
           if (failure.get() == null) {
-            insist(ended -> step.accept(part, ended), deadlines.of(0, 0), noting);
+            sendUntilDeadline(ended -> step.accept(part, ended), deadlines.of(0, 0), noting);
           } else if (afterFailure == AfterFailure.CONTINUE) {
             soon(() -> step.accept(part, noting));
           } else {
@@ -89,12 +89,13 @@ final class Parts {
    * Sends a part, and retries it until the deadline while it is refused as unavailable. Some lease
    * may move during every attempt of a long transaction, so that must not end the attempt.
    */
-  private void insist(Consumer<Completion<Done>> part, long deadlineNanos, Completion<Done> done) {
+  private void sendUntilDeadline(
+      Consumer<Completion<Done>> part, long deadlineNanos, Completion<Done> done) {
     Consumer<ClusterException> refused =
         cause -> {
           if (cause.kind() == ClusterException.Kind.UNAVAILABLE
               && deadlines.hasTime(deadlineNanos)) {
-            deadlines.afterPause(() -> insist(part, deadlineNanos, done));
+            deadlines.afterPause(() -> sendUntilDeadline(part, deadlineNanos, done));
           } else {
             done.failure(cause);
           }

@@ -208,7 +208,7 @@ final class Resolver implements OpenIntents.Resolving {
                 reply.isDone()
                     ? Optional.of(TransactionRecord.decode(reply.bytes()))
                     : Optional.empty());
-    this.<LeaseholderReply>insist(
+    this.<LeaseholderReply>sendUntilDeadline(
         intent,
         reply ->
             leaseholders.atTable(intent, new LeaseholderRequest.Decide(lockOwner(), intent), reply),
@@ -234,7 +234,7 @@ final class Resolver implements OpenIntents.Resolving {
 
   /** Applies a committed transaction for a caller that waits for the effects. */
   void finish(WriteIntent intent, TransactionRecord entry, Completion<Done> done) {
-    this.<Done>insist(
+    this.<Done>sendUntilDeadline(
         intent,
         ended -> endIntents(intent, entry, ended),
         deadlines.of(entry.keys().size(), 0),
@@ -273,7 +273,7 @@ final class Resolver implements OpenIntents.Resolving {
         done);
   }
 
-  private <T> void insist(
+  private <T> void sendUntilDeadline(
       WriteIntent intent, Consumer<Completion<T>> step, long deadlineNanos, Completion<T> done) {
     step.accept(
         Completions.of(
@@ -284,7 +284,7 @@ final class Resolver implements OpenIntents.Resolving {
             },
             cause -> {
               if (deadlines.hasTime(deadlineNanos)) {
-                deadlines.afterPause(() -> insist(intent, step, deadlineNanos, done));
+                deadlines.afterPause(() -> sendUntilDeadline(intent, step, deadlineNanos, done));
                 return;
               }
               StuckTransaction what =

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 record TransactionClient(long origin, WriteOrder.@Nullable Turn turn, Fence fence) {
   static final TransactionClient NONE = new TransactionClient(0, null, Fence.NONE);
 
-  TransactionClient behind(Fence other) {
+  TransactionClient withFence(Fence other) {
     return new TransactionClient(origin, turn, other);
   }
 

@@ -11,9 +11,9 @@ import dev.rondo.cluster.peer.InFlightLimits;
 import dev.rondo.cluster.peer.SlotLeases;
 import dev.rondo.cluster.replication.BatchCodec;
 import dev.rondo.cluster.replication.Destination;
+import dev.rondo.cluster.replication.ReplicaAck;
 import dev.rondo.cluster.replication.ReplicaClient;
 import dev.rondo.cluster.replication.WriteRecord;
-import dev.rondo.cluster.replication.Written;
 import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.cluster.transport.Message;
 import dev.rondo.cluster.transport.WriteMessages;
@@ -76,13 +76,13 @@ class ManyKeysTest {
     }
     WriteRecord record =
         new WriteRecord(Map.of(), KEYS.stream().map(key -> new KeyedRow(key, row)).toList());
-    List<Written> outcomes = new ArrayList<>();
+    List<ReplicaAck> outcomes = new ArrayList<>();
     client()
         .write(
             new Destination(OTHER, null, 5, peers.timers.deadlineIn(1_000)), record, outcomes::add);
     assertThat(answer(Message.Status.NEEDS_ENTRY)).hasSameSizeAs(KEYS);
     assertThat(answer(Message.Status.OK)).hasSameSizeAs(KEYS);
-    assertThat(outcomes).containsExactly(Written.YES);
+    assertThat(outcomes).containsExactly(ReplicaAck.OK);
   }
 
   private CompletableFuture<Boolean> takeOver(CoordinatorTakeover.Reader reader) {

@@ -122,7 +122,7 @@ final class WriteGroupTest {
 
   private void confirmAllAfter(long millis) {
     peers.pass(millis);
-    replication.streams().tick(peers.timers.nowNanos());
+    replication.queues().tick(peers.timers.nowNanos());
     peers.takeSent().forEach(batch -> peers.answerWrite(batch, Status.OK));
   }
 

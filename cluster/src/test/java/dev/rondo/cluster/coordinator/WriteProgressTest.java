@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.cluster.MachineTable;
 import dev.rondo.cluster.peer.Placement;
 import dev.rondo.cluster.quorum.Requirements;
-import dev.rondo.cluster.replication.Written;
+import dev.rondo.cluster.replication.ReplicaAck;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
@@ -24,57 +24,57 @@ final class WriteProgressTest {
       """
       the first confirmation acknowledges, the last ends the delivery
         W2 leased
-        START; YES B; YES C
-        YES B: close true, acknowledge []; YES C: delivered
+        START; OK B; OK C
+        OK B: close true, acknowledge []; OK C: delivered
         ACKNOWLEDGED CONFIRMED CONFIRMED
 
       at ONE readers still wait for a majority
         W1
-        START; YES B
-        START: acknowledge []; YES B: close true
+        START; OK B
+        START: acknowledge []; OK B: close true
         ACKNOWLEDGED CONFIRMED SENT
 
       at ALL a majority is not enough
         W3 leased
-        START; YES B; FAILED C; HINTED C
-        YES B: close true; FAILED C: keepHint C; HINTED C: delivered, fail 1
+        START; OK B; FAILED C; HINTED C
+        OK B: close true; FAILED C: keepHint C; HINTED C: delivered, fail 1
         FAILED CONFIRMED HANDED_OFF
 
       the own copy does not count after the slot has moved away
         W2 leased moved
-        START; YES B; YES C
-        YES C: close true, acknowledge []
+        START; OK B; OK C
+        OK C: close true, acknowledge []
         ACKNOWLEDGED CONFIRMED CONFIRMED SENT
 
       the own copy does not count for a slot that was granted to another node
         W2 leased group
-        START; grant 1; YES B
-        YES B: close true, acknowledge [1]
+        START; grant 1; OK B
+        OK B: close true, acknowledge [1]
         ACKNOWLEDGED CONFIRMED SENT
 
       a write that goes on alone keeps the confirmations of its group
         W3 leased group
-        START; YES B; apart 1; YES C
-        YES B: close true; YES C: delivered, acknowledge []
+        START; OK B; apart 1; OK C
+        OK B: close true; OK C: delivered, acknowledge []
         ACKNOWLEDGED CONFIRMED CONFIRMED
 
       a superseded write leaves no hint for a replica that refused it
         W2 leased group
-        START; grant 1; YES B; apart 1; SUPERSEDED C; lose; PAUSED C
-        YES B: close true, acknowledge [1]; SUPERSEDED C: pause C; PAUSED C: delivered
+        START; grant 1; OK B; apart 1; SUPERSEDED C; lose; PAUSED C
+        OK B: close true, acknowledge [1]; SUPERSEDED C: pause C; PAUSED C: delivered
         ACKNOWLEDGED CONFIRMED REFUSED
 
       an acknowledged write leaves a hint for a replica that refused it
         W2 leased sloppy
-        START; YES B; SUPERSEDED C; lose; PAUSED C; HINTED C
-        YES B: close true, acknowledge []; SUPERSEDED C: pause C; PAUSED C: keepHint C;
+        START; OK B; SUPERSEDED C; lose; PAUSED C; HINTED C
+        OK B: close true, acknowledge []; SUPERSEDED C: pause C; PAUSED C: keepHint C;
           HINTED C: delivered
         ACKNOWLEDGED CONFIRMED HANDED_OFF
 
       a refused write is sent again under the renewed lease
         W2 leased
-        START; SUPERSEDED B; PAUSED B; YES B
-        SUPERSEDED B: pause B; PAUSED B: send B 8; YES B: close true, acknowledge []
+        START; SUPERSEDED B; PAUSED B; OK B
+        SUPERSEDED B: pause B; PAUSED B: send B 8; OK B: close true, acknowledge []
         ACKNOWLEDGED CONFIRMED SENT
 
       a write that is refused until its deadline fails without hints
@@ -91,14 +91,14 @@ final class WriteProgressTest {
 
       a replica that is not needed is not tried again
         W2 leased
-        START; BROKEN B; HINTED B; YES C; PAUSED B
-        BROKEN B: keepHint B, pause B; YES C: close true, acknowledge []; PAUSED B: delivered
+        START; BROKEN B; HINTED B; OK C; PAUSED B
+        BROKEN B: keepHint B, pause B; OK C: close true, acknowledge []; PAUSED B: delivered
         ACKNOWLEDGED HANDED_OFF CONFIRMED
 
       a fallback node does not count while enough replicas are live
         W2 sloppy
-        suspect B; START; KEPT B; YES C
-        START: sendToFallback E B; YES C: close true, delivered, acknowledge []
+        suspect B; START; KEPT B; OK C
+        START: sendToFallback E B; OK C: close true, delivered, acknowledge []
         ACKNOWLEDGED HANDED_OFF CONFIRMED
 
       a fallback node counts at once for a write without a lease
@@ -122,9 +122,9 @@ final class WriteProgressTest {
 
       a leased write waits for a suspected replica
         W2 leased sloppy
-        suspect BC; START; KEPT B; KEPT C; PAUSED C; suspect C; PAUSED B; YES B
+        suspect BC; START; KEPT B; KEPT C; PAUSED C; suspect C; PAUSED B; OK B
         START: sendToFallback E B, pause B, sendToFallback F C, pause C; PAUSED C: pause C;
-          PAUSED B: send B 7; YES B: close true, acknowledge []
+          PAUSED B: send B 7; OK B: close true, acknowledge []
         ACKNOWLEDGED CONFIRMED AWAITED
 
       a leased write that only fallback nodes have is rewritten
@@ -143,20 +143,20 @@ final class WriteProgressTest {
 
       a hint counts for a node that is not read yet
         W3 moving
-        suspect D; START; YES B; YES C; HINTED D
-        START: keepHint D; YES B: close true; HINTED D: delivered, acknowledge []
+        suspect D; START; OK B; OK C; HINTED D
+        START: keepHint D; OK B: close true; HINTED D: delivered, acknowledge []
         ACKNOWLEDGED CONFIRMED CONFIRMED HANDED_OFF
 
       a dropped hint does not count
         W3 moving
-        suspect D; START; YES B; YES C; DROPPED D
-        START: keepHint D; YES B: close true; DROPPED D: delivered, fail 1
+        suspect D; START; OK B; OK C; DROPPED D
+        START: keepHint D; OK B: close true; DROPPED D: delivered, fail 1
         FAILED CONFIRMED CONFIRMED HANDED_OFF
 
       the node of a cancelled plan is not needed
         W3 moving
-        START; YES B; YES C; FAILED D; DROPPED D; cancel; PAUSED D
-        YES B: close true; FAILED D: keepHint D, pause D; PAUSED D: delivered, acknowledge []
+        START; OK B; OK C; FAILED D; DROPPED D; cancel; PAUSED D
+        OK B: close true; FAILED D: keepHint D, pause D; PAUSED D: delivered, acknowledge []
         ACKNOWLEDGED CONFIRMED CONFIRMED HANDED_OFF
       """;
 
@@ -240,7 +240,7 @@ final class WriteProgressTest {
         progress = newProgress();
         progress.continueFrom(group, Integer.parseInt(of));
       }
-      default -> progress.answered(node(of), Written.valueOf(event));
+      default -> progress.answered(node(of), ReplicaAck.valueOf(event));
     }
   }
 }

@@ -17,21 +17,21 @@ class CoalescedResendsTest {
     TestPeers peers = new TestPeers(InFlightLimits.DEFAULT);
     try {
       CoalescedResends shared = new CoalescedResends(peers.timers);
-      List<Consumer<Written>> transfers = new ArrayList<>();
+      List<Consumer<ReplicaAck>> transfers = new ArrayList<>();
       List<String> ended = new ArrayList<>();
       for (int millis : new int[] {100, 200, 300}) {
         shared.write(
             new Destination(new NodeId(1), peers.timers.deadlineIn(millis)),
             TestPeers.key("k"),
             transfers::add,
-            Written.to(
+            ReplicaAck.to(
                 Completions.of(
                     written -> ended.add(millis + " written"),
                     cause -> ended.add(millis + " failed"))));
       }
-      transfers.get(0).accept(Written.YES);
+      transfers.get(0).accept(ReplicaAck.OK);
       peers.pass(250);
-      transfers.get(1).accept(Written.YES);
+      transfers.get(1).accept(ReplicaAck.OK);
       peers.pass(250);
 
       assertThat(transfers).hasSize(2);

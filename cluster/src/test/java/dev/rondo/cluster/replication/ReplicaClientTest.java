@@ -104,8 +104,7 @@ final class ReplicaClientTest {
     answerWrites();
 
     assertThat(results)
-        .containsExactlyInAnyOrder(
-            NEW_LEASE + " YES", OLD_LEASE + " SUPERSEDED", NEW_LEASE + " YES");
+        .containsExactlyInAnyOrder(NEW_LEASE + " OK", OLD_LEASE + " SUPERSEDED", NEW_LEASE + " OK");
   }
 
   @Test
@@ -162,7 +161,7 @@ final class ReplicaClientTest {
 
     assertThat(sizes).containsExactly(512, 512, 176);
     assertThat(behind.version()).isEqualTo(ownVersion());
-    assertThat(results).containsExactlyInAnyOrder(OLD_LEASE + " SUPERSEDED", NEW_LEASE + " YES");
+    assertThat(results).containsExactlyInAnyOrder(OLD_LEASE + " SUPERSEDED", NEW_LEASE + " OK");
   }
 
   @Test

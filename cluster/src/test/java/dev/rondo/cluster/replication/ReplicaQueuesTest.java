@@ -33,11 +33,11 @@ final class ReplicaQueuesTest {
   private final SteppedIterations loop = new SteppedIterations();
   private final List<String> failed = new ArrayList<>();
   private TestPeers peers;
-  private ReplicaQueues streams;
+  private ReplicaQueues queues;
 
-  private record Write(RecordRun records, Consumer<Written> result) implements Outgoing {
+  private record Write(RecordRun records, Consumer<ReplicaAck> result) implements Outgoing {
     @Override
-    public void answered(NodeId node, Written written) {
+    public void answered(NodeId node, ReplicaAck written) {
       result.accept(written);
     }
 
@@ -52,7 +52,7 @@ final class ReplicaQueuesTest {
     peers = new TestPeers(InFlightLimits.DEFAULT);
     peers.far = Set.of(FAR);
     ReplicaClient client = new ReplicaClient(peers, peers.replica, peers.requests, peers.timers);
-    streams = new ReplicaQueues(peers, peers.requests, peers.timers, loop, client, 1);
+    queues = new ReplicaQueues(peers, peers.requests, peers.timers, loop, client, 1);
     assertThat(send(write("x", B, C), write("y", D, FAR))).hasSize(4);
     pass(PERIOD_MILLIS);
   }
@@ -66,9 +66,9 @@ final class ReplicaQueuesTest {
   private Shipment write(String key, NodeId... replicas) {
     WriteRecord record = WriteRecord.of(new KeyedRow(TestPeers.key(key), new byte[1]));
     RecordRun run = new RecordRun(1, peers.timers.deadlineIn(2000), new BatchCodec.Item(1, record));
-    Consumer<Written> result =
+    Consumer<ReplicaAck> result =
         written -> {
-          if (written != Written.YES) {
+          if (written != ReplicaAck.OK) {
             failed.add(key);
           }
         };
@@ -80,13 +80,13 @@ final class ReplicaQueuesTest {
   }
 
   private List<String> send(Shipment... iteration) {
-    streams.send(List.of(iteration));
+    queues.send(List.of(iteration));
     return answer(Status.OK);
   }
 
   private List<String> pass(long millis) {
     peers.pass(millis);
-    streams.tick(peers.timers.nowNanos());
+    queues.tick(peers.timers.nowNanos());
     return answer(Status.OK);
   }
 
@@ -106,14 +106,14 @@ final class ReplicaQueuesTest {
     assertThat(send(write("b", B, C))).containsExactly("B [b]");
 
     assertThat(pass(1)).containsExactly("C [a, b]");
-    assertThat(streams.defersAny()).isFalse();
+    assertThat(queues.defersAny()).isFalse();
   }
 
   @Test
   void hiddenRecordsWaitForTheNextVisibleOneAtAnyLoad() {
     pass(1000);
     pass(PERIOD_MILLIS);
-    var unused = streams.whileAnswering(C, 1, reply -> {});
+    var unused = queues.whileAnswering(C, 1, reply -> {});
 
     assertThat(send(hidden(write("intent", B, C)))).containsExactly("B [intent]");
     assertThat(send(write("effect", B, C))).containsExactly("C [intent, effect]", "B [effect]");
@@ -124,7 +124,7 @@ final class ReplicaQueuesTest {
   @Test
   void writesThatOverlapInTimeMakeANodeBusy() {
     pass(1000);
-    streams.send(List.of(write("a", B, C)));
+    queues.send(List.of(write("a", B, C)));
     assertThat(send(write("b", B, C))).hasSize(4);
     pass(PERIOD_MILLIS);
     assertThat(send(write("c", B, C))).containsExactly("B [c]");
@@ -155,7 +155,7 @@ final class ReplicaQueuesTest {
 
   @Test
   void nodeWithTheClientsGetsItsRecordsAtOnce() {
-    ReplyTo replyTo = streams.whileAnswering(C, 2, reply -> {});
+    ReplyTo replyTo = queues.whileAnswering(C, 2, reply -> {});
     ForwardBatchReply one =
         new ForwardBatchReply(1, List.of(new ForwardReply(0, Status.OK, new byte[0])));
     replyTo.send(one);
@@ -168,7 +168,7 @@ final class ReplicaQueuesTest {
 
   @Test
   void silentReplicaIsNotReliedOn() {
-    streams.send(List.of(write("a", B, C)));
+    queues.send(List.of(write("a", B, C)));
     peers.takeSent();
 
     assertThat(pass(DEFERRAL_MILLIS)).containsExactly("C [a]");
@@ -177,7 +177,7 @@ final class ReplicaQueuesTest {
 
   @Test
   void refusingReplicaIsNotReliedOn() {
-    streams.send(List.of(write("a", B, C)));
+    queues.send(List.of(write("a", B, C)));
     answer(Status.NOT_READY);
 
     assertThat(send(write("b", B, C))).containsExactlyInAnyOrder("B [b]", "C [a, b]");

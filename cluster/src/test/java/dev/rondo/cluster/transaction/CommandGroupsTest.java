@@ -98,7 +98,7 @@ final class CommandGroupsTest implements CommandGroups.Starter {
 
   @Test
   void eachMemberKeepsItsFence() {
-    beginGroupWith(Transaction.of(Transaction.Kind.ISOLATED, view -> "c").behind(CLOSED));
+    beginGroupWith(Transaction.of(Transaction.Kind.ISOLATED, view -> "c").withFence(CLOSED));
     commitAll();
     assertThat(replies).containsExactly("a", "b", "failed");
   }
@@ -107,7 +107,7 @@ final class CommandGroupsTest implements CommandGroups.Starter {
   void retryRunsAlone() {
     beginGroupWith(
         Transaction.of(Transaction.Kind.ISOLATED, view -> "c")
-            .by(0, new RetryGuard(1, false), null));
+            .withClient(0, new RetryGuard(1, false), null));
     assertThat(commitAll()).isEqualTo(3);
     assertThat(replies).containsExactly("a", "b", "c");
   }

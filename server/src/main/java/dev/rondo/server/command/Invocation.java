@@ -484,7 +484,8 @@ public final class Invocation {
   }
 
   private <T extends @Nullable Object> Update<T> by(Update<T> update) {
-    return Update.by(session.caching().origin(), retryGuard, turn, Update.behind(fence(), update));
+    return Update.withClient(
+        session.caching().origin(), retryGuard, turn, Update.withFence(fence(), update));
   }
 
   /** The command's flags say of what kind its work is, unless the work does. */
@@ -492,8 +493,8 @@ public final class Invocation {
     Transaction.Kind kind =
         work.kind() == Transaction.Kind.WRITES ? spec().kindOfWork() : work.kind();
     return Transaction.of(kind, work)
-        .by(session.caching().origin(), retryGuard, turn)
-        .behind(fence());
+        .withClient(session.caching().origin(), retryGuard, turn)
+        .withFence(fence());
   }
 
   /** Inside EXEC or a script, the whole transaction has the fence. */

@@ -262,10 +262,10 @@ final class BatchSimulationTest {
         Seeds.count(2, 2),
         simulation -> {
           SimCluster cluster = formed(simulation, 3);
-          ReplicaQueues streams =
-              cluster.member(1).node().keyspace().of(Level.Named.QUORUM).streams();
+          ReplicaQueues queues =
+              cluster.member(1).node().keyspace().of(Level.Named.QUORUM).queues();
           List<String> acknowledged = new ArrayList<>();
-          for (int step = 0; acknowledged.size() < KEYS || !streams.defersAny(); step++) {
+          for (int step = 0; acknowledged.size() < KEYS || !queues.defersAny(); step++) {
             assertThat(step).as("steps until records are deferred").isLessThan(1000);
             for (String key : SimClient.keys("k" + step + ":", 2 * CLIENTS)) {
               cluster

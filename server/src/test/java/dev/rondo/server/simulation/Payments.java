@@ -61,13 +61,13 @@ final class Payments {
         view -> String.join(", ", call.keys().stream().map(key -> view.update(key, swap)).toList());
     scripts.run(
         call,
-        work.behind(call.session().fence()),
+        work.withFence(call.session().fence()),
         (former, out) -> out.bulk(SimCommand.bytes(former)));
   }
 
   private static Transaction<Long> counting(Invocation call) {
     Transaction<Long> work = view -> call.keys().stream().mapToLong(key -> add(view, key, 1)).sum();
-    return work.behind(call.session().fence());
+    return work.withFence(call.session().fence());
   }
 
   private static Transaction<Long> work(Invocation call) {

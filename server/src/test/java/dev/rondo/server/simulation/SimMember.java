@@ -426,7 +426,7 @@ final class SimMember implements Inbox {
     return (iterations != null && iterations.isOpen())
         || (node != null
             && Stream.of(Level.Named.QUORUM, Level.Named.LOCAL_QUORUM)
-                .anyMatch(level -> node.keyspace().of(level).streams().defersAny()));
+                .anyMatch(level -> node.keyspace().of(level).queues().defersAny()));
   }
 
   private Member member() {

@@ -80,6 +80,6 @@ final class LargeClone {
   }
 
   private Optional<Boolean> finish(KeyLocks.KeyLock lock, Transaction<Optional<Boolean>> work) {
-    return Steps.transact(call, transfer.keys(), work.under(lock));
+    return Steps.transact(call, transfer.keys(), work.withLock(lock));
   }
 }

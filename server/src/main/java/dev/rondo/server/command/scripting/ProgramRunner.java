@@ -138,7 +138,8 @@ final class ProgramRunner {
 
   private static <T> Transaction<T> ofClient(
       Invocation call, Transaction<T> work, WriteOrder.@Nullable Turn turn) {
-    return work.by(call.session().caching().origin(), null, turn).behind(call.session().fence());
+    return work.withClient(call.session().caching().origin(), null, turn)
+        .withFence(call.session().fence());
   }
 
   private Ended onThisThread(Transaction.View view, InlineScripts.Work<Ended> work) {

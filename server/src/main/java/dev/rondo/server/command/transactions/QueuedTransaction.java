@@ -298,8 +298,8 @@ public final class QueuedTransaction {
 
     Transaction<Optional<Replies>> work =
         Transaction.of(mayWrite ? Transaction.Kind.ISOLATED : Transaction.Kind.READS_AS_WRITER, run)
-            .by(session.caching().origin(), session.retryGuard(), null)
-            .behind(session.fence());
+            .withClient(session.caching().origin(), session.retryGuard(), null)
+            .withFence(session.fence());
     if (runner != null) {
       runner.transact(keyspace, List.copyOf(keys()), consistency, work, run);
     } else if (usesAllKeys) {

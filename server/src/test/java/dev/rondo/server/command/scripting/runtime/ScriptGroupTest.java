@@ -353,7 +353,7 @@ class ScriptGroupTest {
 
   @Test
   void scriptsOfAnotherOriginHaveTheirOwnCommit() {
-    var results = startTogether(List.of(append("a"), append("b").by(7, null, null)));
+    var results = startTogether(List.of(append("a"), append("b").withClient(7, null, null)));
     assertThat(replies(results)).containsExactly("a", "ab");
     assertThat(commits).hasValue(2);
   }

@@ -9,8 +9,8 @@ import dev.rondo.storage.Done;
 import java.util.function.Consumer;
 
 /** The result of sending a write to one replica. */
-public enum Written {
-  YES,
+public enum ReplicaAck {
+  OK,
 
   /**
    * The replica has since granted the slot's lease to another node, and does not confirm the write.
@@ -23,14 +23,14 @@ public enum Written {
   FAILED;
 
   /** Returns the result of a request that ended without a reply. */
-  static Written of(Requests.Failure failure) {
+  static ReplicaAck of(Requests.Failure failure) {
     return failure == Requests.Failure.BROKEN ? BROKEN : FAILED;
   }
 
   /** Returns the result that corresponds to the status in a replica's reply. */
-  static Written of(Status status) {
+  static ReplicaAck of(Status status) {
     return switch (status) {
-      case OK -> YES;
+      case OK -> OK;
       case SUPERSEDED -> SUPERSEDED;
       case NOT_MINE,
           OVERLOADED,
@@ -47,14 +47,14 @@ public enum Written {
   }
 
   /** Reports the outcome of a task as that of a write. */
-  public static Completion<Done> from(Consumer<Written> result) {
-    return Completions.of(done -> result.accept(YES), cause -> result.accept(FAILED));
+  public static Completion<Done> from(Consumer<ReplicaAck> result) {
+    return Completions.of(done -> result.accept(OK), cause -> result.accept(FAILED));
   }
 
   /** Adapts a completion so that it succeeds only if the replica has confirmed the write. */
-  public static Consumer<Written> to(Completion<Done> done) {
+  public static Consumer<ReplicaAck> to(Completion<Done> done) {
     return result -> {
-      if (result == YES) {
+      if (result == OK) {
         done.success(Done.DONE);
       } else {
         done.failure(ClusterException.unavailable("a replica could not be brought up to date"));
