@@ -37,7 +37,10 @@ public record Background(Executor executor) {
     run(call, work, call::reply);
   }
 
-  /** As {@link #answer}, but leaves sending the reply to {@code next}. */
+  /**
+   * Runs work on the executor, and passes its result to {@code next}, which sends the reply. If the
+   * work throws, the error is the reply.
+   */
   public void run(Invocation call, Supplier<Reply> work, Consumer<Reply> next) {
     if (!call.mayWait()) {
       throw new CommandException(

@@ -26,7 +26,7 @@ public final class Bytes {
     return Arrays.stream(arguments, from, arguments.length).map(Bytes::text).toList();
   }
 
-  /** As {@link #text}, up to the first zero byte, where Redis's C strings end. */
+  /** Decodes bytes as {@link #text} up to the first zero byte, where Redis's C strings end. */
   public static String textUntilZero(byte[] bytes) {
     String text = text(bytes);
     int zero = text.indexOf(0);

@@ -40,7 +40,7 @@ public final class CommandException extends RefusedException {
     return new CommandException(reply, WriteOutcome.NOT_APPLIED, true);
   }
 
-  /** Whether it was made by {@link #limit}. */
+  /** Whether this error was created by {@link #limit}. */
   public boolean isLimit() {
     return isLimit;
   }

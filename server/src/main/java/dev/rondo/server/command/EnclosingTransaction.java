@@ -2,7 +2,10 @@ package dev.rondo.server.command;
 
 /** The MULTI or script in which a command runs. The keyspace of such a command implements this. */
 public interface EnclosingTransaction {
-  /** A command replies with an error. Unless Redis could reply so too, the transaction aborts. */
+  /**
+   * Called when a command replies with an error. The transaction aborts unless Redis could have
+   * replied with the same error.
+   */
   void commandFailed(Throwable cause);
 
   /**
@@ -19,8 +22,8 @@ public interface EnclosingTransaction {
   boolean hasReported();
 
   /**
-   * Runs a task that tells of a command, such as a line for MONITOR, unless the transaction's run
-   * is discarded.
+   * Runs a task that reports a command, such as a line for MONITOR, unless the transaction's run is
+   * discarded.
    *
    * @param bytes the memory that the task holds until then
    */

@@ -12,8 +12,8 @@ import java.util.List;
 
 /**
  * The keyspace notifications of commands on keys, strings, lists, hashes, sorted sets and streams,
- * with Redis's names and classes. Those that follow from the old and the new entry, such as {@code
- * new} and the {@code del} of an emptied collection, are added elsewhere; see {@link
+ * with Redis's names and classes. Notifications that follow from the old and the new entry, such as
+ * {@code new} and the {@code del} of an emptied collection, are added elsewhere; see {@link
  * dev.rondo.cluster.keyspace.Change}.
  */
 public final class Events {

@@ -52,7 +52,7 @@ public final class Invocation {
   private final long startedNanos;
   private final @Nullable RetryGuard retryGuard;
 
-  /** Its place among its client's writes; null for a read, and inside EXEC. */
+  /** This call's position among its client's writes; null for a read, and inside EXEC. */
   private final WriteOrder.@Nullable Turn turn;
 
   private long replyBytes;
@@ -76,7 +76,7 @@ public final class Invocation {
     this.turn = mayWait() && spec().takesTurn() ? session.nextTurn() : null;
   }
 
-  /** For commands that run or describe other commands. */
+  /** The dispatcher, for commands that run or describe other commands. */
   public CommandContext context() {
     return context;
   }
@@ -97,7 +97,7 @@ public final class Invocation {
     return consistency;
   }
 
-  /** From which sizes this call works in steps. */
+  /** The size thresholds from which this call works in steps. */
   public LargeValues largeValues() {
     return keyspace.largeValues(consistency);
   }
@@ -270,12 +270,12 @@ public final class Invocation {
     read(key, reply, null);
   }
 
-  /** As {@link #read}, for a reply that may contain all of a large value. */
+  /** Reads a key and replies. The reply may contain all of a large value, and be sent in parts. */
   public void readLong(Key key, Function<@Nullable Entry, LongReply> reply) {
     read(key, (entry, out) -> reply.apply(entry).writeAll(out), reply);
   }
 
-  /** As {@link #read}, with another reply for a large collection or a string in parts. */
+  /** Reads a key and replies, using {@code inParts} for a large collection or a string in parts. */
   public void read(
       Key key,
       BiConsumer<@Nullable Entry, ReplyWriter> reply,
@@ -284,7 +284,7 @@ public final class Invocation {
     keyspace.read(key, true, consistency, new EntryAnswer(key, reply, inParts));
   }
 
-  /** The end of a read, which counts as a look-up when its reply is written. */
+  /** The completion of a read. It counts the look-up when the reply is written. */
   @SuppressWarnings("NullAway") // takes null: the checker ignores type arguments
   private final class EntryAnswer extends Answer<@Nullable Entry> {
     private final @Nullable Key key;
@@ -303,7 +303,10 @@ public final class Invocation {
       this.inParts = inParts;
     }
 
-    /** The end of a turn would let later commands overtake the second read. */
+    /**
+     * Forbids a second read if the call has a turn: ending the turn would let later commands
+     * overtake that read.
+     */
     @Override
     public boolean mayReadAgain() {
       return turn == null;
@@ -379,13 +382,13 @@ public final class Invocation {
     keyspace.read(key, false, consistency, new EntryAnswer(key, reply, null));
   }
 
-  /** As {@link #read} or {@link #readVersion}, without {@code keymiss}. */
+  /** Reads a key, with or without its elements, and replies without a {@code keymiss} event. */
   public void inspect(
       Key key, boolean needsElements, BiConsumer<@Nullable Entry, ReplyWriter> reply) {
     keyspace.read(key, needsElements, consistency, new EntryAnswer(null, reply, null));
   }
 
-  /** As {@link #inspect}, for statistics: see {@link Keyspace#estimate}. */
+  /** Reads a key for statistics, without a {@code keymiss} event; see {@link Keyspace#estimate}. */
   public void estimate(Key key, BiConsumer<@Nullable Entry, ReplyWriter> reply) {
     keyspace.estimate(key, consistency, new EntryAnswer(null, reply, null));
   }
@@ -449,7 +452,10 @@ public final class Invocation {
         nothing);
   }
 
-  /** As {@link #attempt}, but the work may set the arguments of the next attempt. */
+  /**
+   * Runs one attempt of a blocking command, as {@link #attempt} does. The work may also set the
+   * arguments of the next attempt.
+   */
   public <T> void attemptAgain(
       List<Key> keys,
       Transaction<AttemptResult<T>> work,
@@ -488,7 +494,10 @@ public final class Invocation {
         session.caching().origin(), retryGuard, turn, Update.withFence(fence(), update));
   }
 
-  /** The command's flags say of what kind its work is, unless the work does. */
+  /**
+   * Attaches the client's origin, retry guard, turn and fence to the work. The command's flags
+   * decide the kind of work, unless the work declares one itself.
+   */
   private <T extends @Nullable Object> Transaction<T> by(Transaction<T> work) {
     Transaction.Kind kind =
         work.kind() == Transaction.Kind.WRITES ? spec().kindOfWork() : work.kind();
@@ -497,7 +506,10 @@ public final class Invocation {
         .withFence(fence());
   }
 
-  /** Inside EXEC or a script, the whole transaction has the fence. */
+  /**
+   * The fence of this call's write. Inside EXEC or a script there is none, because the enclosing
+   * transaction has it.
+   */
   private Fence fence() {
     return mayWait() ? session.fence() : Fence.NONE;
   }
@@ -533,7 +545,10 @@ public final class Invocation {
     return new Answer<>(reply);
   }
 
-  /** The end of this call's operation, and then its reply: one object, as each request needs it. */
+  /**
+   * Both the completion of this call's operation and its reply. They are one object, to save an
+   * allocation in every request.
+   */
   private class Answer<T extends @Nullable Object>
       implements Completion<T>, Reply, BiConsumer<T, ReplyWriter> {
     private final BiConsumer<T, ReplyWriter> reply;

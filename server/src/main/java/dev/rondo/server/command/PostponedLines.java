@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The lines for MONITOR and the log that a run of a transaction has produced. They wait for its
- * end, because a run that is discarded runs again. One thread at a time.
+ * Holds the lines for MONITOR and the log until a run of a transaction ends, because a discarded
+ * run is repeated and would produce them again. Used by one thread at a time.
  */
 public final class PostponedLines {
-  /** A script may call commands without end. Beyond this, lines are written early. */
+  /** Above this size lines are written early, because a script may call commands without end. */
   private static final long MAX_BYTES = 8 << 20;
 
   private static final long TASK_BYTES = 64;
@@ -16,7 +16,7 @@ public final class PostponedLines {
   private final List<Runnable> lines = new ArrayList<>(0);
   private long bytes;
 
-  /** Adds a task that writes a line of so many bytes. */
+  /** Adds a task that writes a line of {@code lineBytes} bytes. */
   public void add(Runnable line, long lineBytes) {
     lines.add(line);
     bytes += TASK_BYTES + lineBytes;

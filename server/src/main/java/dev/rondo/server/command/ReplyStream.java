@@ -34,7 +34,7 @@ final class ReplyStream implements Completion<List<byte[]>> {
   private boolean isBegun;
   private boolean hasMore = true;
 
-  /** To be called while the entry can be read. */
+  /** Pins the entry's tree, so it must be called while the entry is still readable. */
   ReplyStream(Invocation call, StreamTarget target, Entry entry, LongReply reply) {
     this.call = call;
     this.target = target;

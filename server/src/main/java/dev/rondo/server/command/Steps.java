@@ -32,12 +32,12 @@ public final class Steps {
     return await(call, done -> call.transact(keys, work, done));
   }
 
-  /** As {@link #transact}, for work that changes nothing. */
+  /** Runs a read-only transaction and waits for its end. */
   public static <T> T read(Invocation call, List<Key> keys, Transaction<T> work) {
     return transact(call, keys, Transaction.of(Transaction.Kind.READS, work));
   }
 
-  /** As {@link #transact}, for work in which a key adopts a large collection. */
+  /** Runs a transaction in which a key adopts a large collection, and waits for its end. */
   public static <T> T adopt(Invocation call, List<Key> keys, Transaction<T> work) {
     return await(call, done -> call.transactInSteps(keys, work, done));
   }

@@ -30,18 +30,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The life of a client's command in a cluster: each attempt asks the {@link Router} where the
- * command runs, and each failure asks {@link ForwardRetries} whether there is another attempt. No
- * other class sends a write again that may have run. docs/internals/REQUESTS.md shows the whole
- * way.
+ * Runs a client's command in a cluster, with retries. Each attempt asks the {@link Router} where
+ * the command runs, and each failure asks {@link ForwardRetries} whether there is another attempt.
+ * No other class retries a write that may have run. docs/internals/REQUESTS.md shows the whole
+ * path.
  *
- * <p>One attempt is open at a time. Each begins on the client's event loop, and ends on any thread.
+ * <p>One attempt is in flight at a time. Each begins on the client's event loop, and ends on any
+ * thread.
  */
 final class Attempts implements ReplyTarget {
-  /** How often a write gets its time limit anew, because it has spent it in a queue. */
+  /** How many times a multi-key write may restart its timeout; see {@link #requeue}. */
   private static final int MAX_REQUEUES = 2;
 
-  /** For so many timeouts a command is sent again while a large one has its key. */
+  /** How long a command is retried while a large command holds its key, in request timeouts. */
   private static final int TIMEOUTS_BEHIND_LARGE_COMMAND = 9;
 
   private final Peers peers;
@@ -52,27 +53,29 @@ final class Attempts implements ReplyTarget {
   private final RoutedCall call;
   private final ReplyTarget client;
 
-  /** Null until another node is asked, which most commands on their coordinator never are. */
+  /** Created on first use. Most commands that run on their coordinator never need it. */
   private @Nullable ForwardRetries retries;
 
   /**
-   * The hybrid time at which the first attempt of a write that may have run was forwarded. It is
-   * not counted back later, because the monotonic clock stops while a machine is suspended.
+   * The hybrid time at which the first attempt of a write that may have run was forwarded. It
+   * cannot be derived from the elapsed time later, because the monotonic clock stops while a
+   * machine is suspended.
    */
   private long forwardedAt;
 
   /**
-   * When the fences of unanswered attempts are closed, as in {@link ForwardRetries#elapsedMillis}.
+   * When the fences of all unanswered attempts will be closed, on the scale of {@link
+   * ForwardRetries#elapsedMillis}. 0 if there is no such attempt.
    */
   private long fencedMillis;
 
-  /** Only the first request to another node omits the text of scripts. */
+  /** Whether an attempt was forwarded. Only the first one may omit the text of scripts. */
   private boolean wasForwarded;
 
-  /** Whether the last attempt went to the node that another one had named. */
+  /** Whether the last attempt followed a redirect ({@link MovedException}). */
   private boolean wasRedirected;
 
-  /** The node of the last attempt, if that may reply before it has applied the effects. */
+  /** The node of the last attempt if it may reply before applying the effects; otherwise null. */
   private @Nullable NodeId executor;
 
   /** When the last attempt of a multi-key write began. */
@@ -80,7 +83,7 @@ final class Attempts implements ReplyTarget {
 
   private int requeues;
 
-  /** When it stops waiting for large commands; null until one has refused it. */
+  /** When the command stops waiting for large commands; null until one has blocked it. */
   private @Nullable Long patienceEndNanos;
 
   Attempts(
@@ -189,7 +192,7 @@ final class Attempts implements ReplyTarget {
     return RetryGuard.timeBefore(forwardedAt, 0);
   }
 
-  /** An attempt has ended without a reply. */
+  /** Follows a redirect, retries, or fails the command, after an attempt ended without a reply. */
   private void failed(Throwable cause) {
     ForwardRetries rule = retries();
     call.mayHaveRun |= call.writes() && WriteOutcome.of(cause) == WriteOutcome.UNKNOWN;
@@ -217,7 +220,10 @@ final class Attempts implements ReplyTarget {
     return cause instanceof LargeCommandException && !call.mayHaveRun;
   }
 
-  /** The leaseholder lets each attempt wait for the key, so the next one needs no pause. */
+  /**
+   * Retries a command that was blocked by a large command. There is no backoff, because the
+   * leaseholder lets each attempt wait for the key.
+   */
   private void waitAgain(Runnable giveUp) {
     if (patienceEndNanos == null) {
       long millis = TIMEOUTS_BEHIND_LARGE_COMMAND * peers.settings().requestTimeoutMillis();
@@ -234,7 +240,11 @@ final class Attempts implements ReplyTarget {
     loop.executeLater(() -> client.beforeRetry(decide));
   }
 
-  /** A lease may move while a write waits for a busy key. Its executor then refuses it. */
+  /**
+   * Retries, with a new timeout, a multi-key write that was refused after half of its timeout or
+   * more. The lease may have moved while the write was queued for a busy key, and its executor then
+   * refuses it. Returns whether a retry was scheduled.
+   */
   private boolean requeue(Throwable cause) {
     long tookMillis = TimeUnit.NANOSECONDS.toMillis(peers.nanoTime() - beganNanos);
     if (!call.isMultiKeyWrite()
@@ -247,7 +257,10 @@ final class Attempts implements ReplyTarget {
     return retry(cause);
   }
 
-  /** A replica may know the leaseholder before this node. One step, so there is no loop. */
+  /**
+   * Whether to follow a redirect, which helps when a replica knows the leaseholder before this node
+   * does. Two redirects in a row are not followed, so that they cannot form a loop.
+   */
   private boolean mayFollow(MovedException moved) {
     ClusterState state = peers.state();
     return !wasRedirected
@@ -263,7 +276,7 @@ final class Attempts implements ReplyTarget {
     return retries;
   }
 
-  // The reply, of whichever node.
+  // The reply, from this node or another one.
 
   @Override
   public void deliverFailure(Throwable cause, Reply reply) {
@@ -284,7 +297,10 @@ final class Attempts implements ReplyTarget {
     }
   }
 
-  /** The client may read its keys next, so no attempt must be able to begin after this. */
+  /**
+   * Reports a timeout once the fences of all attempts are closed. The client may read its keys
+   * next, so no attempt must be able to begin after the reply.
+   */
   private void deliverTimeout(Throwable cause, Reply reply) {
     timedOut.add(call.keys());
     long openMillis = fencedMillis == 0 ? 0 : fencedMillis - retries().elapsedMillis();

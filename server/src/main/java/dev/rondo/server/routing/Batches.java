@@ -22,17 +22,17 @@ import java.util.function.Predicate;
  * retried.
  */
 public final class Batches {
-  /** Only a single read is hedged, so reads from a slow node form no batch. */
+  /** Reads that take this long or longer are not batched, because only a single read is hedged. */
   private static final long QUICK_READ_NANOS = 5_000_000;
 
   private static final long MAX_BYTES = 256 << 10;
 
-  /** Each further key makes a conflict with another client more likely. */
+  /** Limits the keys of a batch: each one makes a conflict with another client more likely. */
   private static final int MAX_READ_KEYS = 256;
 
   private static final int MAX_WRITTEN_KEYS = 128;
 
-  /** Fewer single writes take less time than a commit over several slots. */
+  /** The fewest writes in a cross-slot batch. Fewer are faster one by one than in one commit. */
   private static final int MIN_ACROSS_SLOTS = 3;
 
   /** The batches of a node without a cluster, where only scripts wait. */
@@ -140,7 +140,10 @@ public final class Batches {
     return Math.max(1, length);
   }
 
-  /** A transaction cannot work in steps, or reply in parts. EXEC checks its permissions again. */
+  /**
+   * Whether a command behaves the same inside a batch as alone. A transaction cannot work in steps
+   * or reply in parts. Permissions are checked because EXEC checks them again.
+   */
   private static boolean isSameInTransaction(Command command, CheckedCommand of) {
     CommandSpec spec = command.spec();
     return Router.mayRunElsewhere(spec)

@@ -167,7 +167,7 @@ public final class ClusterRouting implements CommandRouting, Batching {
     return localCommands.sum();
   }
 
-  /** How many were forwarded. */
+  /** How many commands were forwarded to other nodes since the start. */
   public long forwardedCommands() {
     return forwardedCommands.sum();
   }
@@ -192,7 +192,10 @@ public final class ClusterRouting implements CommandRouting, Batching {
     }
   }
 
-  /** Keys of several slots are written to a majority at least, possibly that of one data centre. */
+  /**
+   * The level that a write reaches. A cross-slot write goes to at least a majority, which at a
+   * LOCAL level is the majority of one data centre.
+   */
   private static Level writeLevel(List<Key> keys, Consistency consistency) {
     if (Key.areCrossSlot(keys)) {
       return consistency.write().isLocal() ? Level.Named.LOCAL_QUORUM : Level.Named.QUORUM;

@@ -71,7 +71,7 @@ public record DirectRouting(
         || command.keys(session.database()).stream().anyMatch(key -> key.slot() != slot);
   }
 
-  /** After READONLY, a client reads from a replica on purpose. */
+  /** Whether a client has sent READONLY, and so reads from this replica on purpose. */
   private boolean isReplicaRead(Command command, Session session, int slot) {
     return session.levels().readOnly()
         && command.is(CommandFlag.READONLY)

@@ -32,7 +32,10 @@ final class EffectBarrier {
   private final ClusterState state;
   private final BiConsumer<NodeId, Completion<Done>> awaitEffects;
 
-  /** The executors of this node's clients, each with the number of its last reply. */
+  /**
+   * The nodes that have answered cross-slot writes of this node's clients, each with the sequence
+   * number of its last reply.
+   */
   @GuardedBy("this")
   private final Map<NodeId, Long> executors = new TreeMap<>();
 
@@ -44,7 +47,7 @@ final class EffectBarrier {
     this.awaitEffects = awaitEffects;
   }
 
-  /** A node has answered a cross-slot write of any client. */
+  /** Records that a node has answered a cross-slot write of any client. */
   synchronized void answeredBy(NodeId executor) {
     executors.put(executor, ++replies);
   }
@@ -65,7 +68,7 @@ final class EffectBarrier {
         || (scans(call) && !executors().isEmpty());
   }
 
-  /** Starts a command once the effects are applied, and after those that were held before it. */
+  /** Starts a command once the effects are applied, and after the commands held before it. */
   void hold(RoutedCall call, Runnable start) {
     OwnCommits own = call.session.ownCommits();
     boolean isFirst = !own.holdsCommands();
@@ -83,7 +86,10 @@ final class EffectBarrier {
     }
   }
 
-  /** A failure ends the wait: resolvers apply the effects of an executor that has failed. */
+  /**
+   * Runs a task once the nodes have applied the transactions that they have answered. A failure
+   * also ends the wait, because resolvers apply the effects of a failed executor.
+   */
   void await(Collection<NodeId> nodes, Runnable task) {
     AllOf.each(
         List.copyOf(nodes),

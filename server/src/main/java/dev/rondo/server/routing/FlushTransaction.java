@@ -25,7 +25,7 @@ final class FlushTransaction extends DelegatingKeyspace {
   private final Set<Integer> databases = new TreeSet<>();
   private final List<Flush> flushes = new ArrayList<>();
 
-  /** A command that waits, and the database that was selected at its place. */
+  /** A pending flush command, and the database that was selected at its position in the queue. */
   private record Flush(int selected, Completion<Done> done) {}
 
   FlushTransaction(RoutedCall exec) {
@@ -40,13 +40,16 @@ final class FlushTransaction extends DelegatingKeyspace {
         && transaction.queue().stream().allMatch(queued -> includes(queued) || !usesKeys(queued));
   }
 
-  /** Whether a command is a flush or chooses its database. The others run afterwards. */
+  /** Whether a command is a flush or a SELECT. All other commands run after the flush. */
   static boolean includes(Queued queued) {
     CommandSpec spec = queued.spec();
     return queued.usesData() && (spec.flushes() || spec.name().equals("select"));
   }
 
-  /** DBSIZE names no key, but its reply depends on its place in the queue. */
+  /**
+   * Whether a command depends on the data. That includes DBSIZE, which names no key, but whose
+   * reply depends on its position in the queue.
+   */
   private static boolean usesKeys(Queued queued) {
     return queued.usesData() || queued.isProgram() || queued.spec().is(CommandFlag.READONLY);
   }
@@ -57,7 +60,7 @@ final class FlushTransaction extends DelegatingKeyspace {
     flushes.add(new Flush(exec.session.database(), done));
   }
 
-  /** Runs the commands that it {@link #includes}, and passes on their encoded replies. */
+  /** Runs the flushes and SELECTs of a transaction, and passes on their encoded replies. */
   void run(QueuedTransaction transaction, Completion<List<byte[]>> done) {
     int firstDatabase = exec.session.database();
     List<Command> commands = transaction.only(FlushTransaction::includes).commands();
@@ -91,7 +94,10 @@ final class FlushTransaction extends DelegatingKeyspace {
     }
   }
 
-  /** The audit log and MONITOR name the database that is selected when a command ends. */
+  /**
+   * Completes each flush with its own database selected, because the audit log and MONITOR name the
+   * database that is selected when a command ends.
+   */
   private void endFlushes(Consumer<Completion<Done>> end) {
     for (Flush flush : flushes) {
       exec.session.database(flush.selected());

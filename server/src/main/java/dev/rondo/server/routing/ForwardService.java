@@ -64,8 +64,8 @@ import org.slf4j.LoggerFactory;
  * Runs the commands that other nodes forward to this one, and passes other requests to the features
  * that registered them. Thread-safe. The transport commits before it sends a reply that needs it.
  *
- * <p>Neither dispatcher has a routing: a request for another coordinator fails, and names that
- * node. Only commands that a router would forward are accepted.
+ * <p>Nothing is forwarded again: a request for another coordinator fails, and names that node. Only
+ * commands that a router would forward are accepted.
  */
 public final class ForwardService implements ForwardHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ForwardService.class);
@@ -75,7 +75,7 @@ public final class ForwardService implements ForwardHandler {
 
   private static final byte[] NOTHING = {};
 
-  /** Empty between two replies. */
+  /** Each thread's buffer for encoding a reply. It is empty between replies. */
   private static final ThreadLocal<ReplyWriter> SCRATCH =
       ThreadLocal.withInitial(() -> new ReplyWriter(ReplyBuffer.onHeap(), RespVersion.RESP2));
 
@@ -101,9 +101,9 @@ public final class ForwardService implements ForwardHandler {
   private final RequestChecks checks;
 
   /**
-   * @param dispatcher that of this node's clients
+   * @param dispatcher the dispatcher of this node's clients
    * @param replica this node's own copies
-   * @param databases how many there are
+   * @param databases the number of databases
    * @param limits the size limits of a command, as if it came from a client
    */
   public ForwardService(
@@ -128,7 +128,7 @@ public final class ForwardService implements ForwardHandler {
     this.handlers = handlers(services);
   }
 
-  /** Ends the long replies that are not read any more; called regularly. */
+  /** Ends the long replies that clients have stopped reading; called periodically. */
   public void tick() {
     longReplies.tick();
   }
@@ -209,7 +209,10 @@ public final class ForwardService implements ForwardHandler {
     }
   }
 
-  /** Takes all scripts from the cache first, so that none can be missing when others have run. */
+  /**
+   * Runs a request whose scripts are named by their hashes. All scripts are taken from the cache
+   * first, so that none can turn out to be missing after others have run.
+   */
   private void byHash(Arrival at, ForwardRequest.ByHash byHash, Completion<byte[]> done) {
     if (!(ForwardCodec.decode(byHash.request(), limits.get())
         instanceof ForwardRequest.OfClient request)) {
@@ -266,8 +269,8 @@ public final class ForwardService implements ForwardHandler {
   }
 
   /**
-   * Whether a read was meant for a lease that this node has given up. The sender can ask the
-   * replicas sooner than a slow node.
+   * Whether a read was meant for a lease that this node has given up. The sender can read from the
+   * replicas faster than this lagging node could.
    */
   private boolean hasShed(Command command, Caller caller) {
     if (!state.isLagging(state.self())
@@ -511,10 +514,14 @@ public final class ForwardService implements ForwardHandler {
     return session;
   }
 
-  /** The client's node may have made earlier attempts, and makes another one if this takes long. */
+  /**
+   * Gives the session the {@link RetryGuard} of a retry, or of the first attempt of an idempotent
+   * write. The client's node may have made earlier attempts, and retries if this one takes long.
+   */
   private void noteOtherAttempt(
       Session session, Caller caller, boolean isIdempotent, long lateMillis) {
-    // whatever the clocks differ by, another attempt can see that this one came after that time
+    // advances the hybrid clock, so that despite clock skew another attempt can see that this one
+    // came after that time
     replica.observe(caller.since());
     if (caller.isRetry()) {
       session.retryGuard(new RetryGuard(caller.since(), false));
@@ -526,8 +533,9 @@ public final class ForwardService implements ForwardHandler {
   }
 
   /**
-   * Whether the sender gets a failure as such, and not as the client's reply. An idempotent write
-   * that lost its lease on the way to the replicas can succeed on the next leaseholder.
+   * Whether a failure is passed to the sender, which may retry, instead of being encoded as the
+   * client's reply. An idempotent write that lost its lease on the way to the replicas can succeed
+   * on the next leaseholder.
    */
   private static boolean isWorthRetrying(Throwable cause, Caller caller) {
     return cause instanceof ClusterException e

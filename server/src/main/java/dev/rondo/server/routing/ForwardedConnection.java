@@ -5,8 +5,8 @@ import dev.rondo.server.session.ClientConnection;
 import java.util.function.Consumer;
 
 /**
- * The connection of another node's client for which a command runs here: only its address. Commands
- * that push to it or close it are not forwarded.
+ * Stands in for the connection of another node's client while its command runs here. It has only
+ * the client's address. Commands that push to it or close it are not forwarded.
  *
  * @param remoteAddress the client's address as {@code host:port}
  */

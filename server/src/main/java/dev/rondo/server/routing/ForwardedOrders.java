@@ -4,14 +4,17 @@ import dev.rondo.cluster.keyspace.WriteOrder;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The order of the writes of other nodes' clients, for as long as some are open. Thread-safe. */
+/**
+ * Keeps the write order of each client of other nodes, while it has writes in flight. Thread-safe.
+ */
 final class ForwardedOrders {
   private final Map<String, WriteOrder> byClient = new ConcurrentHashMap<>();
 
   /**
-   * The turn of a client's next write. Its requests arrive in their order, on one connection.
+   * Returns the turn of a client's next write. A client's requests arrive in order, on one
+   * connection.
    *
-   * @param client its address
+   * @param client the client's address
    */
   WriteOrder.Turn next(String client) {
     WriteOrder.Turn[] turn = new WriteOrder.Turn[1];

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An attempt of a read on another node. If that node fails, or takes longer than usual, a second
- * source is asked beside it, and the first answer counts. The last source is this node, which reads
- * from the replicas.
+ * source is asked as well (a hedged read), and the first answer counts. The last source is this
+ * node, which reads from the replicas.
  */
 final class ForwardedRead implements Completion<byte[]> {
 
@@ -77,7 +77,10 @@ final class ForwardedRead implements Completion<byte[]> {
         });
   }
 
-  /** A read that is overdue at a live node adds to an overload, so its retry has a budget. */
+  /**
+   * Asks a second source after the first has failed. Retrying an overdue read whose node is live
+   * adds to an overload, so that retry needs the retry budget.
+   */
   private void fallBack() {
     if (hasSecondSource()) {
       return;
@@ -89,7 +92,10 @@ final class ForwardedRead implements Completion<byte[]> {
     }
   }
 
-  /** A node without a copy fetches a long reply in parts, and not the whole collection. */
+  /**
+   * Handles the failure of one source. If the reply was too long and this node is no replica, it
+   * fetches the reply in parts instead of reading the whole collection.
+   */
   private void failed(NodeId node, Throwable cause, Runnable otherwise) {
     StreamTarget stream = target.stream();
     if (cause instanceof LargeCommandException) { // any other source would wait for it, too
@@ -144,7 +150,10 @@ final class ForwardedRead implements Completion<byte[]> {
     return isAnswered;
   }
 
-  /** Returns whether the first node may still answer. If it fails, the read starts again here. */
+  /**
+   * Called when the local read has failed. Returns whether the first node may still answer. If that
+   * node fails later, the read starts again here.
+   */
   private synchronized boolean leavesToFirst() {
     hasSecondSource = hasFirstFailed;
     return !hasFirstFailed;

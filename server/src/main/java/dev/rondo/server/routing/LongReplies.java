@@ -14,7 +14,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * The long replies that this node sends to the clients of other nodes, a part for each request.
+ * The long replies that this node sends to the clients of other nodes, one part per request.
  * Thread-safe.
  */
 final class LongReplies {
@@ -40,7 +40,7 @@ final class LongReplies {
   }
 
   /**
-   * Where a command writes its reply.
+   * Creates the target to which a command writes its long reply.
    *
    * @param done receives the first part
    */
@@ -62,7 +62,7 @@ final class LongReplies {
     }
   }
 
-  /** Ends the replies that are not read any more; called regularly. */
+  /** Ends the replies that clients have stopped reading; called periodically. */
   void tick() {
     long now = clock.millis();
     waiting.forEach(

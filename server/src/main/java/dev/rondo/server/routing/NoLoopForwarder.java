@@ -26,7 +26,9 @@ public record NoLoopForwarder(Forwarder forwarder, Session session, List<Key> ke
     implements Forwarder {
   private static final int MIN_CHANGE_BYTES = 9;
 
-  /** The forwarder for a write: the usual one unless its client needs this. */
+  /**
+   * Returns the forwarder for a write: this wrapper for a client with NOLOOP, else the usual one.
+   */
   static Forwarder of(RoutedCall call, Peers peers) {
     return call.session.caching().origin() != 0
         ? new NoLoopForwarder(peers.forwarder(), call.session, call.keys())
@@ -70,7 +72,7 @@ public record NoLoopForwarder(Forwarder forwarder, Session session, List<Key> ke
         failed);
   }
 
-  /** The answer to {@link ForwardRequest.NoLoop}. */
+  /** Encodes the answer to {@link ForwardRequest.NoLoop}. */
   public static byte[] encode(List<OwnChange> changes, byte[] reply) {
     FieldWriter out = new FieldWriter().varint(changes.size());
     changes.forEach(change -> out.bytes(change.name().bytes()).i64(change.version()));

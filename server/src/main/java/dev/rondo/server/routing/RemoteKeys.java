@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 
 /**
  * Waits for keys that this node has no copy of, while its clients wait for them: repeatedly asks
- * the nearest replica, which answers when the key holds something. Thread-safe.
+ * the nearest replica, which answers when the key has data. Thread-safe.
  */
 public final class RemoteKeys {
   /** The maximum number of pending long polls. Clients of further keys rely on periodic checks. */

@@ -4,10 +4,10 @@ import dev.rondo.cluster.NodeId;
 
 /** Where a command runs. */
 sealed interface Route {
-  /** On this node, by its coordinator if it names keys. */
+  /** The command runs on this node, through its coordinator if it names keys. */
   Route HERE = new Here();
 
-  /** On every node. */
+  /** The command runs on every node. */
   Route EVERYWHERE = new Everywhere();
 
   /** See {@link #HERE}. */
@@ -16,10 +16,10 @@ sealed interface Route {
   /** See {@link #EVERYWHERE}. */
   record Everywhere() implements Route {}
 
-  /** On another node, the coordinator of its keys. */
+  /** The command runs on another node, the coordinator of its keys. */
   record Forward(NodeId to) implements Route {}
 
-  /** On another node, unless that is slow or fails; see {@link ForwardedRead}. */
+  /** The read runs on another node, unless that is slow or fails; see {@link ForwardedRead}. */
   record Read(NodeId from) implements Route {}
 
   /**

@@ -28,7 +28,10 @@ import java.util.function.IntConsumer;
 
 /** Consecutive commands of one client as one transaction; see {@link Batches}. */
 final class RoutedBatch extends RoutedCall {
-  /** Longer replies come from single commands, which wait for the client to read. */
+  /**
+   * Limits the replies of a batch. Longer replies come from commands that run alone, which wait for
+   * the client to read.
+   */
   static final long MAX_REPLY_BYTES = 1 << 20;
 
   /** The reply of each command that has run. */
@@ -142,13 +145,13 @@ final class RoutedBatch extends RoutedCall {
     }
   }
 
-  /** The statistics count only the errors that the client gets. */
+  /** Fails an attempt without reporting it: the statistics count only errors that clients get. */
   @Override
   void refuse(Throwable cause, ReplyTarget target) {
     target.deliverFailure(cause, out -> out.error(ErrorReplies.textOf(cause)));
   }
 
-  /** Takes the outcome of the last attempt; see {@link Batching#run}. */
+  /** Returns the target for the outcome of the last attempt; see {@link Batching#run}. */
   ReplyTarget target(IntConsumer requeue) {
     return new ReplyTarget() {
       @Override
@@ -163,7 +166,7 @@ final class RoutedBatch extends RoutedCall {
 
       @Override
       public void deliverFailure(Throwable cause, Reply reply) {
-        // behind a large command, each member would wait as long again
+        // if a large command has blocked the batch, each member alone would wait as long again
         boolean runsEach =
             (!writes() || WriteOutcome.of(cause) == WriteOutcome.NOT_APPLIED)
                 && !(cause instanceof LargeCommandException);

@@ -37,7 +37,7 @@ sealed class RoutedCall permits RoutedBatch, RoutedTransaction {
   private boolean isMultiKeyWrite;
   private boolean mayReplyAtCommit;
 
-  /** Whether an attempt of a write has ended without showing if it ran. */
+  /** Whether an attempt of this write has ended with an unknown outcome. */
   boolean mayHaveRun;
 
   RoutedCall(Dispatcher dispatcher, Command command, Session session, Consistency consistency) {
@@ -47,33 +47,33 @@ sealed class RoutedCall permits RoutedBatch, RoutedTransaction {
     this.consistency = consistency;
   }
 
-  /** Notes the keys of a write. */
+  /** Classifies a write by its keys, as multi-key and as cross-slot. */
   final void uses(List<Key> keys) {
     isMultiKeyWrite = keys.size() > 1;
     mayReplyAtCommit = isMultiKeyWrite && !runsScripts() && Key.areCrossSlot(keys);
   }
 
-  /** Whether it may wait in the queue of a busy key. */
+  /** Whether the call writes several keys, and so may wait in the queue of a busy key. */
   final boolean isMultiKeyWrite() {
     return isMultiKeyWrite;
   }
 
-  /** Whether its reply may come before its effects; see {@link EffectBarrier}. */
+  /** Whether the reply may precede the call's effects; see {@link EffectBarrier}. */
   final boolean mayReplyAtCommit() {
     return mayReplyAtCommit;
   }
 
-  /** Where it has to run now. */
+  /** Decides where the next attempt runs. */
   Route route(Router router) {
     return router.route(this);
   }
 
-  /** The commands that it runs. */
+  /** The commands that the call runs. */
   List<Command> commands() {
     return List.of(command);
   }
 
-  /** The keys that it names. */
+  /** The keys that the call names. */
   List<Key> keys() {
     return command.keys(session.database());
   }
@@ -87,8 +87,8 @@ sealed class RoutedCall permits RoutedBatch, RoutedTransaction {
   }
 
   /**
-   * Whether it may start again on another node. MIGRATE may have sent its keys, and AT has attempts
-   * of its own.
+   * Whether the call may be retried on another node. MIGRATE may not, because it may have sent its
+   * keys already. AT makes attempts of its own.
    */
   boolean mayMove() {
     return command.is(CommandFlag.ENDS_TRANSACTION)
@@ -101,7 +101,7 @@ sealed class RoutedCall permits RoutedBatch, RoutedTransaction {
     return command.isIdempotent();
   }
 
-  /** Whether it may take longer than the timeout of requests, even without a queue. */
+  /** Whether the call may take longer than the request timeout, even without being queued. */
   boolean isLong() {
     return runsScripts()
         || command.is(CommandFlag.MAY_TAKE_LONG)
@@ -112,7 +112,10 @@ sealed class RoutedCall permits RoutedBatch, RoutedTransaction {
     return command.spec().transactionRunner() != null;
   }
 
-  /** A script's commands are checked where they run, so it takes its user's permissions along. */
+  /**
+   * Describes the client to another node. A script's commands are checked where they run, so the
+   * caller of a script includes its user's permissions.
+   */
   final ForwardRequest.Caller caller() {
     return runsScripts()
         ? ForwardRequest.Caller.withUser(session, consistency)
@@ -125,9 +128,9 @@ sealed class RoutedCall permits RoutedBatch, RoutedTransaction {
   }
 
   /**
-   * What another node receives.
+   * Builds the request that another node receives.
    *
-   * @param arguments gives those of each command
+   * @param arguments returns the arguments to send for each command
    */
   ForwardRequest forwarded(Function<Command, byte[][]> arguments) {
     return new ForwardRequest.Command(caller(), arguments.apply(command));
@@ -141,7 +144,10 @@ sealed class RoutedCall permits RoutedBatch, RoutedTransaction {
     return request;
   }
 
-  /** Whether it may be forwarded {@link #byHash}. The wrapper of NOLOOP takes no other one. */
+  /**
+   * Whether the call may be forwarded {@link #byHash}. The call of a client with NOLOOP may not,
+   * because the NOLOOP wrapper cannot contain another wrapper.
+   */
   final boolean mayOmitScripts() {
     return runsScripts()
         && session.caching().origin() == 0
@@ -158,7 +164,9 @@ sealed class RoutedCall permits RoutedBatch, RoutedTransaction {
     dispatcher.runHere(command, session, consistency, target);
   }
 
-  /** Runs it here and, if that succeeds, on the other live nodes. The reply is this node's. */
+  /**
+   * Runs the command here and, if it succeeds, on the other live nodes. The reply is this node's.
+   */
   final void runEverywhere(Peers peers, Keyspace local, ReplyTarget target) {
     dispatcher.run(
         command,
@@ -174,7 +182,7 @@ sealed class RoutedCall permits RoutedBatch, RoutedTransaction {
         });
   }
 
-  /** A reply in the client's protocol. */
+  /** Encodes a reply in the client's protocol. */
   final byte[] encode(Reply reply) {
     ReplyBuffer buffer = ReplyBuffer.pooled();
     reply.writeTo(new ReplyWriter(buffer, session.respVersion()));

@@ -32,9 +32,10 @@ import java.util.function.Predicate;
 
 /**
  * An EXEC in a cluster. If it is forwarded, the commands with keys run on their coordinator, and so
- * does PUBLISH, so that messages have the order of the commits. Those about the connection or this
- * node (PING, CLIENT, TIME) run here afterwards. If it is not, only those run afterwards that
- * describe connections, such as CLIENT LIST. The replies are combined in the order of the queue.
+ * does PUBLISH, so that messages have the order of the commits. Commands about the connection or
+ * this node (PING, CLIENT, TIME) run here afterwards. If the EXEC is not forwarded, only the
+ * commands that describe connections, such as CLIENT LIST, run afterwards. The replies are combined
+ * in the order of the queue.
  */
 final class RoutedTransaction extends RoutedCall {
 
@@ -185,13 +186,15 @@ final class RoutedTransaction extends RoutedCall {
     runOthers(isForwarded, own, target);
   }
 
-  /** PUBLISH counts the subscribers on its client's node, wherever it ran. */
+  /** The reply to PUBLISH: the subscribers on the client's node, wherever the command ran. */
   private static byte[] receiversHere(Command publish) {
     return Bytes.of(":" + publish.spec().receivers(publish.arguments()) + "\r\n");
   }
 
   /**
-   * @param hasRun chooses the commands whose replies these are
+   * Runs the remaining commands on this node, and delivers all replies in queue order.
+   *
+   * @param hasRun selects the commands that have run already, and produced {@code replies}
    */
   private void runOthers(Predicate<Queued> hasRun, List<byte[]> replies, ReplyTarget target) {
     if (replies.size() == transaction.queue().size()) {

@@ -44,7 +44,7 @@ final class Router {
         || (spec.hasKeys() && (spec.changesData() || spec.is(CommandFlag.READONLY)));
   }
 
-  /** Only the leaseholder knows of all uses of a key. */
+  /** Whether a command reads access statistics of a key, which only the leaseholder has in full. */
   private static boolean readsUses(CommandSpec spec) {
     return spec.name().equals("object|idletime") || spec.name().equals("object|freq");
   }
@@ -94,12 +94,18 @@ final class Router {
         : toReader(call, slot, consistency.read());
   }
 
-  /** A region's leaseholder need not be the node that evicts, which is the cluster's. */
+  /**
+   * Whether a level uses a region's leases. Such reads are reported as bypassing, because keys are
+   * evicted by the cluster's leaseholder, which need not be the region's.
+   */
   private boolean isRegional(Level level) {
     return level.isLocal() && state.scopeOf(level).region() != 0;
   }
 
-  /** A large RESTORE would use up the buffer for all requests to its coordinator. */
+  /**
+   * Whether a write must not be forwarded. A large RESTORE, for example, would use up the buffer
+   * that all requests to its coordinator share.
+   */
   private static boolean staysHere(RoutedCall call) {
     return call.command.is(CommandFlag.NEVER_FORWARDED)
         || call.command
@@ -109,8 +115,8 @@ final class Router {
   }
 
   /**
-   * Where a write of several slots runs: here, or on the coordinator of its first key. Only there
-   * can a delayed attempt notice a later one.
+   * Where a cross-slot write runs: here, or on the coordinator of its first key. Only on that
+   * coordinator can a delayed attempt detect a later one.
    */
   private Route toExecutor(RoutedCall call, List<Key> keys, Level level) {
     return call.command.spec().is(CommandFlag.MOVES)
@@ -121,8 +127,9 @@ final class Router {
   }
 
   /**
-   * A node that coordinates none of the keys needs a request for each step of the commit. Work that
-   * may be written key by key stays here, because no fence covers those writes.
+   * Whether a cross-slot write is cheaper to run on the coordinator of its first key. A node that
+   * coordinates none of the keys needs a request for each step of the commit. Work that may be
+   * written key by key stays here, because no fence covers those writes.
    */
   private boolean isCheaperElsewhere(RoutedCall call, List<Key> keys, Level level) {
     return call.isIdempotent()
@@ -136,9 +143,10 @@ final class Router {
   }
 
   /**
-   * A read that needs several replicas runs on the coordinator of its slot. Other reads run here,
-   * because any node can read from the replicas; but those of a collection run on the nearest
-   * replica, which need not send all of it.
+   * Chooses the node for a read. A read that needs several replicas runs on the coordinator of its
+   * slot. Other reads run here, because any node can read from the replicas. But if this node is no
+   * replica, a read of a collection runs on the nearest one, which then need not send the whole
+   * collection.
    */
   private Route toReader(RoutedCall call, int slot, Level level) {
     CommandSpec spec = call.command.spec();
@@ -171,8 +179,8 @@ final class Router {
   }
 
   /**
-   * Whether a read may be faster without a node. A hedge would only add load to nodes that are late
-   * themselves.
+   * Whether a read may be faster without the slow node. If the other nodes are slow too, a hedged
+   * read would only add to their load.
    */
   boolean isWorthHedging(NodeId slow, RoutedCall read) {
     List<NodeId> replicas =
@@ -192,7 +200,9 @@ final class Router {
     return state.replicas(slot).contains(state.self());
   }
 
-  /** Whether a transaction is a {@link FlushTransaction}, unless one node can lock all keys. */
+  /**
+   * Whether a transaction runs as a {@link FlushTransaction}; never if one node can lock all keys.
+   */
   boolean onlyFlushes(QueuedTransaction transaction) {
     return !state.keepsTogether() && FlushTransaction.is(transaction);
   }
@@ -249,7 +259,10 @@ final class Router {
     return coordinator.equals(state.self()) ? Route.HERE : new Route.Forward(coordinator);
   }
 
-  /** The slot of some keys; that of the first if a single node coordinates all slots. */
+  /**
+   * The common slot of the keys, {@code SEVERAL_SLOTS}, or {@code NO_SLOT} without keys. If a
+   * single node coordinates all slots, the first key's slot stands for all.
+   */
   private int slotOf(Collection<Key> keys) {
     if (Key.areCrossSlot(keys) && !state.keepsTogether()) {
       return SEVERAL_SLOTS;

@@ -23,23 +23,28 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SlotMasters {
   /**
-   * Three seconds. By then gossip has told the master what this node knows, or the two suspect each
-   * other. So the master does not redirect the client back.
+   * How long a master must be unchanged before clients are redirected to it: three seconds. By then
+   * gossip has told the master what this node knows, or the two suspect each other. So the master
+   * does not redirect the client back.
    */
   static final int STABLE_TICKS = 12;
 
   /**
-   * One second. A node that stops has only its drain time to redirect its clients, and by then the
-   * next master has heard of the stop.
+   * Replaces {@link #STABLE_TICKS} while this node drains: one second. A stopping node has only its
+   * drain time to redirect its clients, and after a second the next master has heard of the
+   * shutdown.
    */
   static final int DRAINING_TICKS = 4;
 
-  /** One second, in which the next master learns that it has a slot. */
+  /**
+   * How long a former slot still counts as this node's own: one second, in which the next master
+   * learns that it has the slot.
+   */
   static final int OVERLAP_TICKS = 4;
 
   private final ClusterState state;
 
-  /** The master at the last tick, if that is another node to which clients may go. */
+  /** Each slot's master at the last tick, if that is another node to which clients may go. */
   private final @Nullable NodeId[] candidates = new NodeId[Slots.COUNT];
 
   /** The tick at which each candidate was first seen. */
@@ -72,7 +77,10 @@ public final class SlotMasters {
     return isDraining;
   }
 
-  /** A master that warms up or is slow is still better than this node while it stops. */
+  /**
+   * Whether clients may be redirected to a master. While this node drains, even a master that is
+   * warming up or slow is better than this node.
+   */
   private boolean takesClients(NodeId master) {
     return isDraining || !state.isLagging(master);
   }
@@ -135,7 +143,7 @@ public final class SlotMasters {
     return slots(run -> state.self().equals(run.master()));
   }
 
-  /** The slots of which this node was the master at one of the last ticks; not to be changed. */
+  /** The slots of which this node was the master at one of the last ticks; must not be modified. */
   BitSet recentlyOwn() {
     return recentlyOwn;
   }
@@ -167,7 +175,7 @@ public final class SlotMasters {
     return slots;
   }
 
-  /** The slots whose master is none of some nodes. */
+  /** The slots whose master is not one of the given nodes. */
   BitSet notOf(Set<NodeId> nodes) {
     return slots(run -> run.master() != null && !nodes.contains(run.master()));
   }
@@ -212,7 +220,7 @@ public final class SlotMasters {
     return master;
   }
 
-  /** Neighbouring slots with the same replicas; {@code to} is excluded. */
+  /** A range of consecutive slots with the same replicas; {@code to} is exclusive. */
   private record Run(int from, int to, @Nullable NodeId master) {}
 
   private List<Run> runs() {

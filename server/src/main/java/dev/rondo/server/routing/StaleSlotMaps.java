@@ -28,11 +28,12 @@ import org.jspecify.annotations.Nullable;
 public final class StaleSlotMaps {
   private static final int MAX_APPLICATIONS = 10_000;
 
-  /** An hour. */
+  /** How long it is remembered that a slot map lacked a master: one hour. */
   private static final int OMISSION_TICKS = 4 * 3600;
 
   /**
-   * All that the connections of one client have in common. A library's name may be of any length.
+   * Identifies an application by all that its connections have in common: host and client library.
+   * The library's name is hashed, because it may be of any length.
    */
   private record Application(String host, int libraryHash) {
     static Application of(Session session) {
@@ -45,7 +46,7 @@ public final class StaleSlotMaps {
   /**
    * The maps that an application got from this node.
    *
-   * @param masters those of the last map
+   * @param masters the masters in the last map
    * @param omitted former masters that an earlier map lacked; another process on the host may still
    *     use that map
    * @param omittedAtTick when a map last lacked a master
@@ -58,11 +59,11 @@ public final class StaleSlotMaps {
   /** For each slot, the id of the newest client at the last time that this node was its master. */
   private final AtomicLongArray ownUntilSession = new AtomicLongArray(Slots.COUNT);
 
-  /** Least recently used first. */
+  /** The maps sent to each application, least recently used first. */
   @GuardedBy("this")
   private final Map<Application, Sent> sent = new LinkedHashMap<>(16, 0.75f, true);
 
-  /** The last tick at which each recent master was one. */
+  /** For each recent master, the last tick at which it was a master. */
   @GuardedBy("this")
   private final Map<NodeId, Long> masterAtTick = new HashMap<>();
 
@@ -180,7 +181,7 @@ public final class StaleSlotMaps {
     session.slotMap().routed(slot, masters.wasOwnAtTick(slot), masters.version());
   }
 
-  /** The slots of KEYS, whose callers expect no duplicates. */
+  /** The slots that KEYS covers. Its callers expect no duplicates. */
   BitSet ofKeys(Session session) {
     return session.slotMap().knows(masters.version(), masters.all().size())
         ? masters.own()
@@ -188,7 +189,8 @@ public final class StaleSlotMaps {
   }
 
   /**
-   * The slots of SCAN. Even a client with a current map may have chosen its nodes with an old one.
+   * The slots that SCAN covers. Even a client with a current map may have chosen its nodes with an
+   * old one.
    */
   BitSet ofScan(Session session) {
     BitSet slots = possiblyExpected(session);

@@ -21,7 +21,7 @@ final class TimedOutSlots {
 
   private final LongSupplier nanoClock;
 
-  /** When each is forgotten. */
+  /** For each slot, the time in nanoseconds at which it is forgotten. */
   private final Map<Integer, Long> slots = new ConcurrentHashMap<>();
 
   private volatile long lastEndNanos;

@@ -17,9 +17,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tells leaseholders, which choose the keys to evict, of the reads that bypass them: those at a low
- * level or in another data centre. Reports are batched, and may be lost. Above a fixed rate they
- * are a sample, so that fast reads stay fast. Thread-safe.
+ * Tells leaseholders, which choose the keys to evict, of the reads that bypass them: reads at a low
+ * consistency level or in another data centre. Reports are batched, and may be lost. Above a fixed
+ * rate they are a sample, so that fast reads stay fast. Thread-safe.
  */
 final class UseReports {
   static final int MAX_KEYS_PER_TICK = 2500;
@@ -46,7 +46,7 @@ final class UseReports {
     }
   }
 
-  /** As in Redis, commands such as TTL, OBJECT and MEMORY USAGE are no use of a key. */
+  /** Whether a command counts as an access. As in Redis, TTL, OBJECT and MEMORY USAGE do not. */
   private static boolean usesValues(CommandSpec spec) {
     return (spec.group() != CommandGroup.GENERIC && spec.group() != CommandGroup.SERVER)
         || spec.name().equals("touch");

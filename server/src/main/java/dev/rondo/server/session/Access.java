@@ -28,7 +28,7 @@ public final class Access {
     return !authenticated && !defaultAccount.needsNoPassword();
   }
 
-  /** To be called when it has logged in. */
+  /** Records that the client has logged in as the given user. */
   public void logIn(Account as) {
     account = as;
     authenticated = true;
@@ -39,12 +39,12 @@ public final class Access {
     return account;
   }
 
-  /** The name of its user. */
+  /** The name of the client's user. */
   public String user() {
     return account.name();
   }
 
-  /** Whether another node has checked already that its user may send its commands. */
+  /** Whether another node has already checked the user's permissions for the client's commands. */
   public boolean isCheckedElsewhere() {
     return checkedElsewhere;
   }

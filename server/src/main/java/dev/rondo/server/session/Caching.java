@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A client's part in client-side caching: what CLIENT TRACKING and CLIENT CACHING have set. */
+/** A client's state of client-side caching: what CLIENT TRACKING and CLIENT CACHING have set. */
 public final class Caching {
   private final Session session;
   private volatile @Nullable TrackingOptions tracking;

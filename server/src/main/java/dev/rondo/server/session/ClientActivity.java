@@ -1,8 +1,8 @@
 package dev.rondo.server.session;
 
 /**
- * When a client was active, and how much it sent and received. Any thread may read it: these are
- * statistics, so a stale value is harmless.
+ * When a client was active, and how much it sent and received. Any thread may read the values:
+ * these are statistics, so a stale value is harmless.
  */
 public final class ClientActivity {
   private final long createdMillis;
@@ -22,12 +22,14 @@ public final class ClientActivity {
     return createdMillis;
   }
 
-  /** When it last sent a command, or a part of one, or took a reply; milliseconds since 1970. */
+  /**
+   * When the client last sent a command or a part of one, or read a reply; milliseconds since 1970.
+   */
   public long lastInteractionMillis() {
     return lastInteractionMillis;
   }
 
-  /** Records that a command came. */
+  /** Records that a command has arrived. */
   public void started(String commandName) {
     if (!commandName.equals(lastCommand)) { // the collector makes the store cost more than the test
       lastCommand = commandName;
@@ -45,7 +47,7 @@ public final class ClientActivity {
     return lastCommand;
   }
 
-  /** How many commands it sent. */
+  /** How many commands the client has sent. */
   public long commands() {
     return commands;
   }
@@ -58,12 +60,12 @@ public final class ClientActivity {
     outputBytes += bytes;
   }
 
-  /** Bytes received from it. */
+  /** Bytes received from the client. */
   public long inputBytes() {
     return inputBytes;
   }
 
-  /** Bytes sent to it. */
+  /** Bytes sent to the client. */
   public long outputBytes() {
     return outputBytes;
   }

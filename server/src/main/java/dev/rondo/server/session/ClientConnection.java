@@ -25,15 +25,16 @@ public interface ClientConnection {
   void push(Consumer<ReplyWriter> message);
 
   /**
-   * As {@link #push}, but after the replies to all earlier requests, including pending ones. Does
-   * not wait for the reply to a blocking command.
+   * Pushes a message after the replies to all earlier requests, including pending ones. Does not
+   * wait for the reply to a blocking command.
    */
   default void pushBehindReplies(Consumer<ReplyWriter> message) {
     push(message);
   }
 
   /**
-   * As {@link #pushBehindReplies}, for an invalidation: replies to writes wait until it is sent.
+   * Pushes an invalidation after the replies to all earlier requests. Replies to writes wait until
+   * it is sent.
    */
   default void invalidate(Consumer<ReplyWriter> message) {
     pushBehindReplies(message);
@@ -57,9 +58,7 @@ public interface ClientConnection {
   /** Closes at once; unsent replies, and requests that have not started, are dropped. */
   void closeNow();
 
-  /**
-   * The client's address as {@code host:port}; of one on a Unix socket {@code /path/of/socket:0}.
-   */
+  /** The client's address as {@code host:port}; on a Unix socket, {@code /path/of/socket:0}. */
   String remoteAddress();
 
   /** Whether the client is connected by a Unix socket. */
@@ -77,7 +76,7 @@ public interface ClientConnection {
     return false;
   }
 
-  /** The address it connected to, as {@code host:port}. */
+  /** The address that the client connected to, as {@code host:port}. */
   String localAddress();
 
   /** The number of the event loop that serves the client, from 0 on. */
@@ -90,7 +89,7 @@ public interface ClientConnection {
     return -1;
   }
 
-  /** A buffer to encode a long reply in, on any thread; it counts what it takes of the heap. */
+  /** A buffer to encode a long reply in, on any thread. Its heap memory is accounted for. */
   default ReplyBuffer newReplyBuffer() {
     return ReplyBuffer.pooled();
   }

@@ -6,14 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * CLIENT PAUSE: holds commands back until a deadline. Also wakes those that wait for eviction to
- * catch up, or for the end of the node's start. Thread-safe.
+ * CLIENT PAUSE: holds commands back until a deadline. Also wakes the commands that wait for
+ * eviction to catch up, or for the end of the node's start. Thread-safe.
  */
 public final class ClientPause {
   /** Which commands are held back. */
   public enum Mode {
     NONE,
-    /** Those that write, or may. */
+    /** Commands that write, or may write. */
     WRITE,
     ALL
   }

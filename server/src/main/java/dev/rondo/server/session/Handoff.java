@@ -7,10 +7,10 @@ package dev.rondo.server.session;
  * move to an address that they cannot reach.
  */
 public enum Handoff {
-  /** None: it has not asked for one, or has got it. */
+  /** No notification: the client has not asked for one, or has already received it. */
   OFF,
-  /** One with the address to connect to. */
+  /** A notification with the address to connect to. */
   TO_ADDRESS,
-  /** One without an address: it connects to the address that it is configured with. */
+  /** A notification without an address: the client reconnects to its configured address. */
   TO_OWN_ADDRESS
 }

@@ -8,8 +8,8 @@ import java.util.List;
 /**
  * A client's last write, for WAIT.
  *
- * @param keys its keys, the first ones when there are very many
- * @param level how many replicas had to have it before it was answered
+ * @param keys the write's keys; only the first ones when there are very many
+ * @param level how many replicas had to acknowledge the write before it was answered
  */
 public record LastWrite(List<Key> keys, Level level) {
   /** No write yet. */
@@ -18,7 +18,7 @@ public record LastWrite(List<Key> keys, Level level) {
   private static final int MAX_KEYS = 1_000;
   private static final int MAX_KEY_BYTES = 64 << 10;
 
-  /** A write; of its keys at most 1,000 and 64 KB, but at least one, are remembered. */
+  /** Records a write. At most 1,000 keys and 64 KB of keys are kept, but at least one key. */
   public static LastWrite of(List<Key> written, Level level) {
     if (written.size() == 1) {
       return new LastWrite(List.copyOf(written), level);

@@ -48,7 +48,7 @@ public final class Monitors {
   /**
    * Shows a command to all monitors, at a time that the caller chooses.
    *
-   * @param when takes the task that shows it, and the bytes that this holds
+   * @param when takes the task that shows the command, and the memory that the task holds
    */
   public void feed(Session sender, byte[][] arguments, ObjLongConsumer<Runnable> when) {
     String line = line(sender, arguments);

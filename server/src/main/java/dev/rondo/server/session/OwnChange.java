@@ -14,7 +14,10 @@ public record OwnChange(Key name, long version) {
   /** The version of a change that is reported without its entry. */
   public static final long UNKNOWN = 0;
 
-  /** A number that is the same on all replicas, and tells an entry from its neighbours in time. */
+  /**
+   * A number that is the same on all replicas, and distinguishes an entry from the versions just
+   * before and after it.
+   */
   public static long versionOf(@Nullable Entry entry) {
     return entry == null
         ? UNKNOWN

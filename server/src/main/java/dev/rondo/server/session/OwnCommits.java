@@ -7,8 +7,9 @@ import java.util.Queue;
 import java.util.Set;
 
 /**
- * The nodes that may still be applying a client's acknowledged transactions, and its commands that
- * wait for them. The limits of the connection bound those. Used only on its event loop.
+ * The nodes that may still be applying a client's acknowledged transactions, and the client's
+ * commands that wait for them. The connection's limits bound the number of these commands. Used
+ * only on the client's event loop.
  */
 public final class OwnCommits {
   private Set<NodeId> executors = Set.of();

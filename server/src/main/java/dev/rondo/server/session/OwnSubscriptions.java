@@ -50,17 +50,17 @@ public final class OwnSubscriptions {
     return List.copyOf(of(kind));
   }
 
-  /** How many channels; on any thread. */
+  /** The number of channels; may be called on any thread. */
   public int channels() {
     return channels;
   }
 
-  /** How many patterns; on any thread. */
+  /** The number of patterns; may be called on any thread. */
   public int patterns() {
     return patterns;
   }
 
-  /** How many shard channels; on any thread. */
+  /** The number of shard channels; may be called on any thread. */
   public int shardChannels() {
     return shardChannels;
   }
@@ -70,7 +70,7 @@ public final class OwnSubscriptions {
     return kind == SubscriptionKind.SHARD_CHANNEL ? shardChannels : channels + patterns;
   }
 
-  /** Whether there is any; on any thread. */
+  /** Whether the client has any subscription; may be called on any thread. */
   public boolean any() {
     return channels + patterns + shardChannels > 0;
   }

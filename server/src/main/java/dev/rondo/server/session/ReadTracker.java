@@ -6,11 +6,11 @@ import java.util.function.Consumer;
 
 /** Records what clients read, so that they can be notified of changes. Thread-safe. */
 public interface ReadTracker {
-  /** A client is about to read keys, whatever their database. */
+  /** Called before a client reads keys, whatever their database. */
   void reading(Session session, List<byte[]> keys);
 
   /**
-   * A write of a client with NOLOOP is about to be sent to another node.
+   * Called before a write of a client with NOLOOP is sent to another node.
    *
    * @return receives, once, what the write has changed; nothing if that is not known
    */

@@ -146,7 +146,7 @@ public final class Session {
     return parts().ownCommits;
   }
 
-  /** May be called on any thread. */
+  /** What is known about the client's slot map; may be called on any thread. */
   public SlotMapEvidence slotMap() {
     SlotMapEvidence known = slotMap;
     return known != null ? known : firstSlotMap();
@@ -242,7 +242,7 @@ public final class Session {
     closing = value;
   }
 
-  /** Whether it waits in a blocking command. */
+  /** Whether the client waits in a blocking command. */
   public boolean blocked() {
     return blocked;
   }
@@ -278,7 +278,10 @@ public final class Session {
     lastWrite = write;
   }
 
-  /** The place of this client's next write among those that run on this node. */
+  /**
+   * Takes the turn of this client's next write: its position among the client's writes on this
+   * node.
+   */
   public WriteOrder.Turn nextTurn() {
     if (turns == null) {
       turns = new WriteOrder(() -> {})::next;
@@ -307,17 +310,17 @@ public final class Session {
     turns = next;
   }
 
-  /** Another attempt of the next command that may already have been executed; null for none. */
+  /** The guard against another attempt of the next command, which may have run; null for none. */
   public @Nullable RetryGuard retryGuard() {
     return retryGuard;
   }
 
-  /** Sets the other attempt, for a session that runs a single command. */
+  /** Sets the retry guard, for a session that runs a single command. */
   public void retryGuard(@Nullable RetryGuard attempt) {
     retryGuard = attempt;
   }
 
-  /** The fence of its writes. */
+  /** The fence of this client's writes. */
   public Fence fence() {
     return fence;
   }
@@ -327,7 +330,7 @@ public final class Session {
     fence = ofCommand;
   }
 
-  /** Runs a command of which another attempt may have run; on the session's thread. */
+  /** Runs a command with a retry guard, or with none if that is null; on the session's thread. */
   public void with(@Nullable RetryGuard attempt, Runnable command) {
     retryGuard = attempt;
     try {

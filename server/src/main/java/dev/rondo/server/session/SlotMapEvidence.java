@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /** What a connection to the direct port has shown of its client's slot map. */
 public final class SlotMapEvidence {
   /**
-   * A map that lacks one of n masters misroutes one slot in n. So it passes with a probability of
-   * e^-15.
+   * How many correctly routed slots per master show that a client's map is current. A map that
+   * lacks one of n masters misroutes one slot in n, so it passes with a probability of e^-15.
    */
   private static final int SLOTS_PER_MASTER = 15;
 
@@ -53,7 +53,7 @@ public final class SlotMapEvidence {
     ofAbsentMasters = slots;
   }
 
-  /** Whether the client could not connect to the slot's usual master at that time. Thread-safe. */
+  /** Whether the slot's usual master was down when the client connected. Thread-safe. */
   boolean hasMissedMasterOf(int slot) {
     BitSet slots = ofAbsentMasters;
     return slots != null && slots.get(slot);

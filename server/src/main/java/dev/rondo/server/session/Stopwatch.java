@@ -4,8 +4,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Times the commands of a client, in nanoseconds. In a <i>series</i>, in which they run one right
- * after another, the end of each is the start of the next: reading the clock takes a fiftieth of a
- * short command. Another thread may get a recent reading instead of a new one.
+ * after another, the end of each is the start of the next: reading the clock costs 2% of a short
+ * command. Another thread may get a recent reading instead of a new one.
  */
 public final class Stopwatch {
   private boolean isInSeries;

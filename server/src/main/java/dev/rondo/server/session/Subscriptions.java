@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which clients of this node get which messages (Redis documentation, "Redis Pub/Sub"). Channels
- * are carried as text, one character a byte.
+ * are carried as text, one character per byte.
  *
  * <p>Clients are added and removed on their event loops; everything may be called by many threads.
  */
@@ -55,7 +55,7 @@ public final class Subscriptions {
     isOwnSlot = isOwn;
   }
 
-  /** Subscribes a client; no effect when it is already. */
+  /** Subscribes a client; has no effect if it is already subscribed. */
   public void add(Session session, SubscriptionKind kind, String name) {
     if (session.subscriptions().add(kind, name)) {
       // Atomic for each name, so that a set that is about to be thrown away gets no new client.
@@ -121,9 +121,10 @@ public final class Subscriptions {
   }
 
   /**
-   * As {@link #publish(SubscriptionKind, byte[], byte[])}.
+   * Sends a message to this node's clients, and returns how many times it was sent.
    *
-   * @param unanswered the publisher, if it still waits for its reply: it gets that first
+   * @param unanswered the publisher, if it still waits for its reply, which must precede the
+   *     message; otherwise null
    */
   public int publish(
       SubscriptionKind kind,

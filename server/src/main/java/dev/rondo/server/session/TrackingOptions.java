@@ -10,7 +10,7 @@ import java.util.List;
  * @param optIn OPTIN: only what is read after CLIENT CACHING YES
  * @param optOut OPTOUT: not what is read after CLIENT CACHING NO
  * @param noLoop NOLOOP: no invalidations for the client's own changes
- * @param prefixes of BCAST, as text of one character a byte; one empty prefix for all keys
+ * @param prefixes of BCAST, as text of one character per byte; one empty prefix for all keys
  */
 public record TrackingOptions(
     long redirect,

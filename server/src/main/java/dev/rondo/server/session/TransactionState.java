@@ -15,8 +15,8 @@ public final class TransactionState {
   private boolean writes;
 
   /**
-   * Adds a command that passed the dispatcher's checks; not when one was refused already, since
-   * none will run.
+   * Adds a command that passed the dispatcher's checks. Does nothing after a command was refused,
+   * because none will run.
    *
    * @param mayWrite whether the command can change data
    */

@@ -46,7 +46,7 @@ public final class WatchedKeys {
     this.versions = versions;
   }
 
-  /** These keys with these versions; null stands for an absent key. */
+  /** Watches the given keys at the given versions; null stands for an absent key. */
   public static WatchedKeys of(Map<Key, @Nullable Version> versions) {
     return new WatchedKeys(new LinkedHashMap<>(versions));
   }

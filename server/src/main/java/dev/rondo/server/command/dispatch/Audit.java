@@ -76,8 +76,9 @@ public final class Audit {
   }
 
   /**
-   * The client's node audits a forwarded command, because it knows the user. But it cannot see what
-   * a script does.
+   * Returns the audit for forwarded commands, which records only the commands of scripts. The
+   * client's node audits a forwarded command, because it knows the user, but it cannot see what a
+   * script does.
    */
   Audit forOtherNodes() {
     return new Audit(log, listener, flushListener, true);
@@ -89,7 +90,7 @@ public final class Audit {
   }
 
   /**
-   * A command has ended.
+   * Records a finished command, if it is one that is audited.
    *
    * @param error null if it has succeeded
    */

@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 /** Which commands the audit log records, and which of their arguments. */
 final class AuditedCommands {
   /**
-   * Administrative commands are recorded unless they are listed here, so a new one is not
-   * forgotten. These report state, or continue a recorded action.
+   * The administrative commands that are not recorded, because they only report state or continue a
+   * recorded action. All others are recorded, so a new one cannot be forgotten.
    */
   private static final Set<String> UNRECORDED =
       Set.of(

@@ -17,7 +17,7 @@ public interface Batching {
             .runHere(only.command(), only.session(), only.consistency(), only.target());
       };
 
-  /** A command begins to wait. Later ones may run before it. */
+  /** Called when a command starts waiting. Later commands may run before it. */
   default void queued(CheckedCommand command) {}
 
   /**

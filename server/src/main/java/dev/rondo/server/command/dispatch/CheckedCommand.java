@@ -22,14 +22,14 @@ public record CheckedCommand(
     Consistency consistency,
     ReplyTarget target) {
 
-  /** The command itself, or those of its transaction. */
+  /** The command itself, or for an EXEC the commands of its transaction. */
   public List<Command> commands() {
     return transaction == null
         ? List.of(command)
         : transaction.queue().stream().map(dispatcher.table()::command).toList();
   }
 
-  /** Whether {@code CLIENT PAUSE WRITE} holds it back. */
+  /** Whether {@code CLIENT PAUSE WRITE} holds the command back. */
   public boolean mayWrite() {
     return transaction == null ? command.mayWrite() : transaction.writes();
   }

@@ -133,9 +133,9 @@ public final class CommandChecks {
   }
 
   /**
-   * Whether a command must wait. A monitor counts as a replica, and those are never held back.
+   * Whether a command must wait. A monitor counts as a replica, and replicas are never held back.
    *
-   * @param routes whether it needs the ring, which a starting node may not know yet
+   * @param routes whether the command needs the ring, which a starting node may not know yet
    */
   boolean isHeldBack(Session session, Command command, boolean routes) {
     CommandSpec spec = command.spec();
@@ -157,7 +157,10 @@ public final class CommandChecks {
     return minReplicas.refuses(command, session.database()) ? MinReplicas.REFUSAL : null;
   }
 
-  /** CLIENT PAUSE is for this node's clients and the doctor; other commands would time out. */
+  /**
+   * Whether a forwarded command must wait. CLIENT PAUSE applies only to this node's clients and to
+   * the doctor, because other forwarded commands would time out.
+   */
   boolean holdsBackForwarded(Session session, Command command) {
     return waitsForRoom(session, command) || (command.is(FOR_DOCTOR) && isPaused(session, command));
   }

@@ -44,8 +44,8 @@ public interface CommandContext {
       Session session, Command command, ConsistencyChoice asked, ReplyTarget target);
 
   /**
-   * Runs a checked command on the given keyspace; EXEC passes that of its transaction. An exception
-   * from the handler becomes the error reply.
+   * Runs a checked command on the given keyspace; EXEC passes its transaction's keyspace. An
+   * exception from the handler becomes the error reply.
    */
   void run(
       Command command,

@@ -25,9 +25,9 @@ public interface CommandObserver {
       };
 
   /**
-   * A command ran and its reply was written.
+   * Called when a command has run and its reply was written.
    *
-   * @param elapsedNanos since it was dispatched
+   * @param elapsedNanos the time since it was dispatched
    * @param error the error it answered, code first; null on success
    */
   void completed(Invocation call, long elapsedNanos, @Nullable String error);
@@ -36,16 +36,16 @@ public interface CommandObserver {
   void errorReplied(String error);
 
   /**
-   * A command was refused before it ran.
+   * Called when a command was refused before it ran.
    *
    * @param spec null when there is no such command
    * @param error the reply, code first
    */
   void rejected(@Nullable CommandSpec spec, String error);
 
-  /** A read-only command looked up a key. */
+  /** Called when a read-only command has looked up a key. */
   void lookedUp(boolean found);
 
-  /** A script or function runs with keys that have different coordinators. */
+  /** Called when a script or function runs with keys that have different coordinators. */
   default void spreadScript(String name) {}
 }

@@ -34,7 +34,7 @@ public final class CommandReports {
     return new CommandReports(CommandObserver.NONE, new Monitors(clock), Audit.NONE, nanoClock);
   }
 
-  /** For forwarded commands. */
+  /** Returns the reports for commands that other nodes have forwarded. */
   CommandReports forOtherNodes() {
     return new CommandReports(observer, monitors, audit.forOtherNodes(), nanoClock);
   }

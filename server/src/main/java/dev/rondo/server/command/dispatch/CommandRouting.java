@@ -41,7 +41,7 @@ public interface CommandRouting {
   }
 
   /**
-   * Whether, for one of some keys, most of the replicas that a level concerns are unreachable.
+   * Whether any of the keys lacks a reachable majority among the replicas that the level uses.
    *
    * @param keys empty for all keys
    */

@@ -37,7 +37,7 @@ public interface DataLimit {
         public void used(Key key) {}
       };
 
-  /** Whether there is any limit; cheap, because every command calls it. */
+  /** Whether there is any limit; must be cheap, because every command calls it. */
   boolean isSet();
 
   /**

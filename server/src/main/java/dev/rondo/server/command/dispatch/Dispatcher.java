@@ -203,7 +203,11 @@ public final class Dispatcher implements CommandContext {
     return RequestOutcome.ACCEPTED;
   }
 
-  /** Later commands rely on the state of their connection, and operators need their commands. */
+  /**
+   * Whether an overdue command may be refused. Commands that change the connection's state may not,
+   * because later commands rely on that state. Administrative commands may not, because operators
+   * need them during an overload.
+   */
   private static boolean mayBeShed(CommandSpec spec) {
     return spec.is(ENDS_TRANSACTION)
         || spec.publishes()
@@ -302,7 +306,7 @@ public final class Dispatcher implements CommandContext {
       if (command.is(ENDS_TRANSACTION)) {
         refuse(session, command.spec(), DataLimit.REFUSAL, target);
       } else {
-        // an open MULTI is a later one of the pipeline
+        // does not abort an open MULTI, which belongs to later commands of the pipeline
         refuse(command, new CommandException(DataLimit.REFUSAL), target);
       }
     } else {
@@ -323,7 +327,7 @@ public final class Dispatcher implements CommandContext {
         : levels;
   }
 
-  /** The keys of some of the commands that a request runs. */
+  /** The keys of those commands of a request that {@code chosen} selects. */
   private List<byte[]> keys(Session session, Command command, Predicate<Command> chosen) {
     return table
         .running(session, command)

@@ -7,7 +7,7 @@ import dev.rondo.server.session.Session;
 
 /** Runs every command on this node. */
 public record LocalRouting(Batching batching) implements CommandRouting {
-  /** Without batches. */
+  /** The routing that forms no batches. */
   public static final LocalRouting DIRECT = new LocalRouting(Batching.NONE);
 
   @Override

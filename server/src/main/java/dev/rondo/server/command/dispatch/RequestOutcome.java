@@ -5,12 +5,13 @@ import dev.rondo.server.session.ClientPause;
 /** The outcome of a request. */
 public enum RequestOutcome {
   /**
-   * It runs, was queued or was refused: its reply was or will be delivered, or the client is gone.
+   * The request runs, was queued or was refused: its reply was or will be delivered, or the client
+   * is gone.
    */
   ACCEPTED,
   /**
-   * Nothing happened: CLIENT PAUSE or eviction holds it back; dispatch it again when {@link
-   * ClientPause#whenOver} says so.
+   * Nothing happened: CLIENT PAUSE or eviction holds the request back; dispatch it again when
+   * {@link ClientPause#whenOver} says so.
    */
   HELD_BACK
 }

@@ -10,7 +10,7 @@ import dev.rondo.server.session.Session;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repeats a read of a READONLY connection on one replica if it fails without a majority. The usual
+ * Retries a read of a READONLY connection on one replica if it fails without a majority. The usual
  * level is tried first, because it waits for replicas that were live until a moment ago: a node
  * that was paused suspects all others, and its own copy is old.
  */
@@ -24,7 +24,7 @@ record StaleRead(
     ReplyTarget client)
     implements ReplyTarget {
 
-  /** The levels for a read that may wait for long, and is not repeated here. */
+  /** The levels for a blocking read, which may wait for a long time and is not retried here. */
   Consistency possibleNow() {
     return missesMajority() ? lower : usual;
   }

@@ -26,7 +26,8 @@ public interface TransactionRunner {
       Completion<T> done);
 
   /**
-   * Queues a task behind those of the scripts that the calling work has run, to follow its commit.
+   * Queues a task to run after the calling work's commit, behind the tasks that its scripts have
+   * queued.
    *
    * @param bytes the memory that the task holds until then
    * @return false if this runner has no such queue

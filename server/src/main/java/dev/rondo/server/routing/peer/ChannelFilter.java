@@ -19,7 +19,7 @@ public final class ChannelFilter {
 
   static final int MAX_CHANNELS = 1024;
 
-  /** A sender tries each pattern of each node on each message. */
+  /** Limits the patterns, because a sender matches each message against those of every node. */
   static final int MAX_PATTERNS = 64;
 
   static final int MAX_NAME_BYTES = 256;

@@ -39,7 +39,7 @@ public final class ForwardCodec {
   }
 
   /**
-   * The request to run a command or transaction again.
+   * Encodes the retry of a command or transaction.
    *
    * @param since a hybrid time before an attempt that may have run
    */
@@ -47,7 +47,10 @@ public final class ForwardCodec {
     return withTime(RETRIED, since, request);
   }
 
-  /** The same for the first attempt. */
+  /**
+   * Encodes the first attempt of an idempotent write with its start time, so that the receiver can
+   * detect a retry that overtook it.
+   */
   public static byte[] idempotent(ForwardRequest request, long since) {
     return withTime(IDEMPOTENT, since, request);
   }
@@ -92,7 +95,7 @@ public final class ForwardCodec {
 
   /**
    * The likely key of a command, without decoding all of it: its first argument. Null for other
-   * requests, and for those that {@link #decode} will refuse.
+   * requests, and for requests that {@link #decode} will refuse.
    */
   public static @Nullable Key guessKey(byte[] request) {
     FieldReader in = new FieldReader(request);

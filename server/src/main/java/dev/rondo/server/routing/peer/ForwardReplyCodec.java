@@ -49,10 +49,10 @@ public final class ForwardReplyCodec {
   }
 
   /**
-   * A transaction that ran.
+   * Encodes the reply to a transaction that ran.
    *
-   * @param replies of all commands, concatenated
-   * @param lengths the length of each
+   * @param replies the replies of all commands, concatenated
+   * @param lengths the length of each reply
    */
   public static byte[] done(byte[] replies, List<Long> lengths) {
     FieldWriter out = begin().u8(DONE);
@@ -60,7 +60,7 @@ public final class ForwardReplyCodec {
   }
 
   /**
-   * A transaction that failed.
+   * Encodes the reply to a transaction that failed.
    *
    * @param withOutcome whether the cluster has {@link Feature#WRITE_OUTCOMES}
    */
@@ -125,7 +125,7 @@ public final class ForwardReplyCodec {
     }
   }
 
-  /** A count of keys, or a hybrid time. */
+  /** Encodes a number, such as a count of keys or a hybrid time. */
   public static byte[] number(long number) {
     return begin().i64(number).done();
   }
@@ -156,7 +156,7 @@ public final class ForwardReplyCodec {
     return in.list(1, maxNames, () -> Bytes.text(in.bytes(ChannelFilter.MAX_NAME_BYTES)));
   }
 
-  /** Numbers by name. */
+  /** Encodes counts by name. */
   public static byte[] counts(Map<String, Long> counts) {
     FieldWriter out = begin().varint(counts.size());
     counts.forEach((name, count) -> out.bytes(Bytes.of(name)).varint(count));

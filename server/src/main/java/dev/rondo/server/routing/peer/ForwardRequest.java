@@ -27,7 +27,7 @@ import java.util.function.UnaryOperator;
  * is written and read, in a {@link Kind}; {@code server/FORWARD.md} specifies the bytes.
  */
 public sealed interface ForwardRequest {
-  /** Longer names are cut: they are only displayed. */
+  /** Client names and addresses are truncated to this length; they are only displayed. */
   int MAX_TEXT_CHARACTERS = 255;
 
   int MAX_CATALOG_BYTES = 256 << 20;
@@ -105,7 +105,8 @@ public sealed interface ForwardRequest {
     }
 
     /**
-     * The address names the client's writes, so on a Unix socket its id takes the place of port 0.
+     * The address that identifies the client's writes on other nodes. All clients of a Unix socket
+     * have port 0, so the client's id takes the place of the port.
      */
     private static String addressOf(Session session) {
       String address = session.connection().remoteAddress();
@@ -118,7 +119,9 @@ public sealed interface ForwardRequest {
       return text.substring(0, Math.min(text.length(), MAX_TEXT_CHARACTERS));
     }
 
-    /** Without the user and the earlier attempt, which precede the request's number. */
+    /**
+     * Writes all fields except the user and the retry fields, which precede the request's number.
+     */
     private FieldWriter write(FieldWriter out) {
       out.u8(database).u8(respVersion == RespVersion.RESP3 ? 3 : 2);
       out.u8(code(consistency.read())).u8(code(consistency.write()));
@@ -142,7 +145,7 @@ public sealed interface ForwardRequest {
           in.isRetry);
     }
 
-    /** Passes over a caller, and returns its database. */
+    /** Skips an encoded caller, and returns its database. */
     static int readDatabase(FieldReader in) {
       int database = in.u8();
       var unusedRespAndLevels = in.u8() + in.u16();
@@ -174,7 +177,7 @@ public sealed interface ForwardRequest {
   sealed interface OfClient extends ForwardRequest {
     Caller caller();
 
-    /** The same request with each command replaced. */
+    /** Returns a copy of this request in which the function has replaced each command. */
     OfClient map(UnaryOperator<byte[][]> command);
   }
 
@@ -274,9 +277,10 @@ public sealed interface ForwardRequest {
   }
 
   /**
-   * A {@link Batch} that may end after any of its members; the reply then covers only those.
+   * A {@link Batch} that may end after any of its members; the reply then covers only the members
+   * that ran.
    *
-   * @param members each is one command, or those of a MULTI
+   * @param members each is one command, or the commands of a MULTI
    */
   record DivisibleBatch(Caller caller, List<List<byte[][]>> members) implements OfClient {
     static final Kind<DivisibleBatch, RequestReader> KIND =
@@ -296,12 +300,12 @@ public sealed interface ForwardRequest {
   }
 
   /**
-   * Some of the live keys that the node holds; answered with a {@link
+   * Asks for some of the live keys that the node holds; answered with a {@link
    * dev.rondo.storage.store.ScanChunk}.
    *
    * @param cursor where to begin
-   * @param maxKeys about how many keys
-   * @param lastSlot no key of a later slot
+   * @param maxKeys the approximate limit on the number of keys
+   * @param lastSlot the last slot to scan
    */
   record Scan(int database, long cursor, int maxKeys, int lastSlot) implements ForwardRequest {
     static final Kind<Scan, RequestReader> KIND =
@@ -326,7 +330,7 @@ public sealed interface ForwardRequest {
             in -> new Publish(in.oneOf(CHANNEL_KINDS), in.bulk(), in.bulk()));
   }
 
-  /** A hybrid time after everything the node knows of; answered with a number. */
+  /** Asks for a hybrid time later than all that the node has seen; answered with a number. */
   record Time() implements ForwardRequest {
     static final Kind<Time, RequestReader> KIND = new Kind<>(6, (m, out) -> {}, in -> new Time());
   }
@@ -337,14 +341,14 @@ public sealed interface ForwardRequest {
         new Kind<>(30, (m, out) -> {}, in -> new AwaitUnpaused());
   }
 
-  /** How many keys the node holds; answered with a number. */
+  /** Asks how many keys the node holds; answered with a number. */
   record Count(int database) implements ForwardRequest {
     static final Kind<Count, RequestReader> KIND =
         new Kind<>(4, (m, out) -> out.u8(m.database), in -> new Count(in.u8()));
   }
 
   /**
-   * Whether a key that the node has a copy of holds something; answered with a number, see {@link
+   * Asks whether a key of which the node is a replica has data; answered with a number, see {@link
    * dev.rondo.server.keyspace.blocking.AwaitedKeys}.
    *
    * @param seen the answer to the previous poll; 0 when there was none

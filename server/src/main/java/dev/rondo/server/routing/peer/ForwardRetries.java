@@ -4,9 +4,9 @@ import dev.rondo.cluster.ClusterException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The rule by which a request to another node is retried until its deadline. One that certainly did
- * not run is always retried. One that may have run is retried only if it is idempotent, and within
- * the {@linkplain Peers#budget budget}.
+ * The retry policy for requests to another node, up to their deadline. A request that certainly did
+ * not run is always retried. A request that may have run is retried only if it is idempotent, and
+ * within the {@linkplain Peers#budget budget}.
  */
 public final class ForwardRetries {
 
@@ -14,7 +14,7 @@ public final class ForwardRetries {
   private final long startedNanos;
   private int failures;
 
-  /** To be created with the first attempt. */
+  /** Starts the deadline; to be called at the first attempt. */
   public ForwardRetries(Peers peers) {
     this.peers = peers;
     this.startedNanos = peers.nanoTime();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * server/FORWARD.md}. Pure.
  */
 public final class ForwardedErrors {
-  // No RESP begins with these bytes, and no other transaction reply has them as its status.
+  // The status bytes. No RESP begins with them, and no other transaction reply uses them.
   static final int NOT_APPLIED = 3;
   static final int UNKNOWN = 4;
 
@@ -29,7 +29,7 @@ public final class ForwardedErrors {
 
   private ForwardedErrors() {}
 
-  /** The answer to a command whose reply is an error; needs {@link Feature#WRITE_OUTCOMES}. */
+  /** Encodes an error reply with its outcome; needs {@link Feature#WRITE_OUTCOMES}. */
   public static byte[] encode(byte[] reply, WriteOutcome outcome) {
     return new FieldWriter().u8(statusOf(outcome)).raw(reply).done();
   }
@@ -62,7 +62,10 @@ public final class ForwardedErrors {
     return outcome == WriteOutcome.NOT_APPLIED ? NOT_APPLIED : UNKNOWN;
   }
 
-  /** Any status without an outcome was sent before the end of an upgrade. */
+  /**
+   * Converts an error to an exception with its outcome. A status without an outcome was sent before
+   * the end of a rolling upgrade; the error code then decides.
+   */
   static CommandException failureOf(int status, String error) {
     CommandException refusal = new CommandException(error);
     boolean isRefusal =

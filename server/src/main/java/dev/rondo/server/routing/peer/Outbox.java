@@ -11,8 +11,8 @@ import java.util.function.ToIntFunction;
 
 /**
  * A queue of messages for one node. One batch is sent at a time; later messages wait for the next
- * batch. So many messages need few requests, and a single one does not wait. A batch that fails is
- * lost, and so are new messages when too many wait. Thread-safe.
+ * batch. Thus a burst needs few requests, and a single message is not delayed. A batch that fails
+ * is lost, and so are new messages when too many wait. Thread-safe.
  */
 public final class Outbox<T> implements Completion<byte[]> {
   private static final Batcher.Limits LIMITS = new Batcher.Limits(1000, 256 << 10, 1);

@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The other nodes, as the front end of this one asks them. Thread-safe. */
+/** Sends requests from this node's command layer to the other nodes. Thread-safe. */
 public final class Peers {
 
   private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
@@ -85,7 +85,10 @@ public final class Peers {
     return List.copyOf(nodes);
   }
 
-  /** Whether this node is a replica of all keys, if each has so many, and its copy counts. */
+  /**
+   * Whether this node has a usable copy of every key: the ring has no more nodes than the
+   * replication factor {@code replicas}, and this node is in it and is not recovering.
+   */
   public boolean haveNoOtherKeys(int replicas) {
     return inRing().size() < replicas
         && state.replicas(0).contains(state.self())
@@ -98,7 +101,10 @@ public final class Peers {
     forwarder.forward(node, ForwardCodec.encode(request), Completions.attempt(done, decoder));
   }
 
-  /** As {@link #ask}, with retries while the answer is wanted; the request may run twice. */
+  /**
+   * Sends a request, and retries it until its deadline while the answer is still wanted. The
+   * request may run twice.
+   */
   public <T> void insist(
       NodeId node,
       ForwardRequest request,
@@ -124,9 +130,9 @@ public final class Peers {
   }
 
   /**
-   * Sends a request once to each of some nodes.
+   * Sends a request once to each of the given nodes.
    *
-   * @param next receives those that may have missed it
+   * @param next receives the nodes that may not have received it
    */
   public void tell(Collection<NodeId> nodes, ForwardRequest request, Consumer<Set<NodeId>> next) {
     byte[] encoded = ForwardCodec.encode(request);

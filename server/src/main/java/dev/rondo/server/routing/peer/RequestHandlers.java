@@ -22,7 +22,7 @@ public final class RequestHandlers {
     return this;
   }
 
-  /** For a request that is answered with a number. */
+  /** Registers a request that is answered with a number. */
   public <T extends ForwardRequest> RequestHandlers number(
       Class<T> type, ToLongFunction<T> answer) {
     return on(
@@ -30,7 +30,7 @@ public final class RequestHandlers {
         (at, asked, done) -> done.success(ForwardReplyCodec.number(answer.applyAsLong(asked))));
   }
 
-  /** For a request that is answered with nothing. */
+  /** Registers a request that has an empty answer. */
   public <T extends ForwardRequest> RequestHandlers notice(Class<T> type, Consumer<T> listener) {
     return on(
         type,

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the fields of a request, which has the same limits as a client of this node. */
+/** Reads the fields of a forwarded request, under the size limits of this node's own clients. */
 final class RequestReader extends FieldReader {
   private static final int MAX_TEXT_BYTES = 1024;
 

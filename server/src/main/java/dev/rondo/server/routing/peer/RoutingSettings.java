@@ -6,7 +6,7 @@ package dev.rondo.server.routing.peer;
  * @param requestTimeoutMillis how long a client's request may take, with retries
  * @param firstBackoffMillis the pause before the first retries
  * @param maxAttempts the most attempts of a command
- * @param retryPercent how many of a hundred forwarded commands may be retried
+ * @param retryPercent the percentage of forwarded commands that may be retried
  * @param maxReplyBytes the longest reply between nodes
  */
 public record RoutingSettings(
@@ -15,7 +15,6 @@ public record RoutingSettings(
     int maxAttempts,
     int retryPercent,
     int maxReplyBytes) {
-  /** The default. */
   public static final RoutingSettings DEFAULT = new RoutingSettings(2000, 10, 32, 20, 512 << 20);
 
   /** The longest pause between two attempts. */

@@ -11,13 +11,13 @@ public sealed interface TransactionReply {
   /** A watched key was changed; nothing was run. */
   record Touched() implements TransactionReply {}
 
-  /** It ran: the reply of each command in RESP. */
+  /** The transaction ran; holds the reply of each command in RESP. */
   record Done(List<byte[]> replies) implements TransactionReply {}
 
-  /** It was refused, or its result is not known. */
+  /** The transaction was refused, or its outcome is unknown. */
   record Failed(CommandException error) implements TransactionReply {}
 
-  /** Bytes that cannot be decoded leave the outcome unknown. */
+  /** Decodes a reply. Bytes that cannot be decoded become a failure with an unknown outcome. */
   static TransactionReply decode(byte[] encoded) {
     try {
       return ForwardReplyCodec.decodeTransaction(encoded);
