@@ -16,7 +16,7 @@ public sealed interface BatchOperation
         BatchOperation.EndOfFile,
         BatchOperation.OfMeta {
 
-  /** A batch that weighs more takes too long for an event loop. */
+  /** Writing a batch of this size or more takes too long for an event loop. */
   long MAX_INLINE_BYTES = 1 << 20;
 
   /** The approximate number of bytes in the log. */
@@ -28,26 +28,29 @@ public sealed interface BatchOperation
   final class RemoveEverything implements BatchOperation {
     /** The removed rows, which are kept until the log has the removal. */
     public interface Removed {
-      /** The log has the removal. */
+      /** Frees the rows, because the removal is in the log. */
       void release();
 
-      /** The log has lost the removal; called with everything locked. */
+      /**
+       * Restores the rows, because the removal did not reach the log; called with everything
+       * locked.
+       */
       void restore();
     }
 
     private final CompletableFuture<Removed> removed = new CompletableFuture<>();
 
-    /** The removal is visible to all readers; another thread may have logged it already. */
+    /** Called when the removal is visible to readers; another thread may have logged it already. */
     public void shown(Removed rows) {
       removed.complete(rows);
     }
 
-    /** The log has the removal. */
+    /** Called when the removal is in the log. */
     public void logged() {
       var unused = removed.thenAccept(Removed::release);
     }
 
-    /** Called with everything locked, so after {@link #shown}. */
+    /** Restores the rows. Called with everything locked, and therefore after {@link #shown}. */
     public void undo() {
       var unused = removed.thenAccept(Removed::restore);
     }
@@ -60,7 +63,7 @@ public sealed interface BatchOperation
   final class EndOfFile implements BatchOperation {
     private volatile long position;
 
-    /** The next file begins at this position of the log. */
+    /** Records the position of the log at which the next file begins. */
     public void reached(long nextFile) {
       position = nextFile;
     }
@@ -70,7 +73,10 @@ public sealed interface BatchOperation
       return position;
     }
 
-    /** Files are created on the commit thread, because that takes too long for an event loop. */
+    /**
+     * A weight that sends the batch to the commit thread, because creating a file takes too long
+     * for an event loop.
+     */
     @Override
     public long weightBytes() {
       return MAX_INLINE_BYTES;
@@ -107,7 +113,7 @@ public sealed interface BatchOperation
     }
   }
 
-  /** The hints from one sequence to another are removed, both included. */
+  /** Removes a target's hints from sequence {@code first} to {@code last}, inclusive. */
   record RemoveHints(long target, long first, long last) implements OfMeta {}
 
   /** Hints for the target were dropped, or the target was repaired since. */

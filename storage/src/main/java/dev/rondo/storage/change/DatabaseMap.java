@@ -38,7 +38,10 @@ public final class DatabaseMap {
   private final long[] flushedUpTo;
   private final Retention retention;
 
-  /** Negative only while the map of an older format has no id to spare. */
+  /**
+   * The physical id of the hidden database. Negative only while a map of an older format has no id
+   * to spare.
+   */
   private final int hidden;
 
   /**
@@ -94,7 +97,7 @@ public final class DatabaseMap {
     return database == Key.HIDDEN_DATABASE ? 0 : flushedUpTo[database];
   }
 
-  /** The same map with another event up to which a logical database was flushed. */
+  /** Returns a copy of this map in which a logical database was flushed up to the given event. */
   public DatabaseMap withFlushedUpTo(int database, long upTo) {
     long[] events = flushedUpTo.clone();
     events[database] = upTo;
@@ -163,14 +166,16 @@ public final class DatabaseMap {
     return new DatabaseMap(ids, dropped, events, hidden, retention.swap(one, other));
   }
 
-  /** The dropped databases have no rows any more. */
+  /**
+   * Returns a copy of this map in which the given dropped ids are free, as their rows are purged.
+   */
   public DatabaseMap purged(BitSet ids) {
     BitSet left = dropped();
     left.andNot(ids);
     return new DatabaseMap(physical, left, flushedUpTo, hidden, retention);
   }
 
-  /** The same map with more logical databases, which are empty, or with fewer. */
+  /** Returns a map with at least this number of logical databases. Added ones are empty. */
   public DatabaseMap resized(int databases) {
     if (databases <= physical.length) {
       return this;
@@ -201,7 +206,9 @@ public final class DatabaseMap {
         .array();
   }
 
-  /** The form that release 0.1.0 reads. It purges the retained databases. */
+  /**
+   * Encodes the map in the form that release 0.1.0 reads. That release purges retained databases.
+   */
   public byte[] encodeWithoutRetention() {
     int version = hidden < 0 ? VERSION_WITHOUT_HIDDEN : VERSION;
     ByteBuffer out = ByteBuffer.allocate(lengthOf(version, physical.length));

@@ -7,7 +7,7 @@ public interface NewTrees {
   /** A new id for a tree. */
   long newCollection();
 
-  /** From how many elements on a collection is a tree. */
+  /** The number of elements from which a collection is stored as a tree. */
   default int minElements() {
     return TreeElements.MIN_ELEMENTS;
   }

@@ -41,7 +41,7 @@ public final class PhysicalDatabases {
     return removals;
   }
 
-  /** Everything was removed, so that ids of dropped databases may be in use again. */
+  /** Records that everything was removed, so that ids of dropped databases may be in use again. */
   public void removedEverything() {
     long next = removals + 1;
     removals = next;

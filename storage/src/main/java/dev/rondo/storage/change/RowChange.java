@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * it reaches it.
  */
 public final class RowChange implements BatchOperation {
-  /** What the log gets. */
+  /** What the log record of a change contains. */
   public enum Kind {
     /** The whole entry. */
     PUT,
@@ -31,7 +31,7 @@ public final class RowChange implements BatchOperation {
     ROW,
     /** The head of an entry whose new body is in the body log. */
     HEAD,
-    /** The same for an unchanged entry, whose body was copied to another place of the body log. */
+    /** The head of an unchanged entry whose body was copied to another position of the body log. */
     BODY_MOVE,
     /** What differs from the version before. */
     DELTA,
@@ -45,14 +45,14 @@ public final class RowChange implements BatchOperation {
     MOVE,
     /** The row's removal. */
     REMOVE,
-    /** Nothing: only the row's place in the expiry index is another one. */
+    /** Nothing: only the row's position in the expiry index changes. */
     LOCAL
   }
 
-  /** A longer key is not written a second time, to the body log. */
+  /** The longest key whose body goes to the body log, where the key is written a second time. */
   private static final int MAX_LOGGED_KEY_BYTES = 4 << 10;
 
-  /** Reading a row from the table takes as long as reading so many bytes of the log. */
+  /** Reading a row from the table takes as long as reading this number of bytes of the log. */
   private static final long READ_COST_BYTES = 4 << 10;
 
   private final Key key;
@@ -67,7 +67,7 @@ public final class RowChange implements BatchOperation {
   private byte @Nullable [] value;
   private byte @Nullable [] encodedBody;
 
-  // For undoing it; see shown().
+  // For undoing the change; see shown().
   private int generation;
   private boolean wasWritten;
 
@@ -91,7 +91,7 @@ public final class RowChange implements BatchOperation {
   }
 
   /**
-   * What a mutation's outcome means for a row; null when it stays as it is.
+   * Converts a mutation's outcome to a change; null if the row stays as it is.
    *
    * @throws IllegalArgumentException when the entry to store is not loaded
    */
@@ -107,7 +107,7 @@ public final class RowChange implements BatchOperation {
   }
 
   /**
-   * The row becomes an entry; with its elements in a tree if they are large.
+   * Creates the change that stores an entry, with its elements in a tree if they are large.
    *
    * @param entry may be unloaded only if it keeps the contents of a row with a body
    */
@@ -165,7 +165,10 @@ public final class RowChange implements BatchOperation {
     return new RowChange(physical, before, indexed(before, entry, body), kind, null, delta);
   }
 
-  /** To replay a delta that replaces a body, that body has to be read from the disk. */
+  /**
+   * Whether logging the whole entry makes replay cheaper than logging the delta. To replay a delta
+   * that replaces a body, that body has to be read from the disk.
+   */
   private static boolean isCheaperWhole(StoredRow before, Entry entry, EntryDelta delta) {
     Body body = before.body();
     return body != null
@@ -184,18 +187,20 @@ public final class RowChange implements BatchOperation {
         && Body.isSmall(after.entry().elements());
   }
 
-  /** The body log has that body; before this change is appended to the open batch. */
+  /**
+   * Records that the new body is in the body log; called before the change joins the open batch.
+   */
   public void logged(Body body) {
     after = new StoredRow(after.entry(), after.indexedExpiryMillis(), body);
     kind = Kind.HEAD;
   }
 
-  /** Gives the memory the bytes of a body that was compressed, or that a move has rewritten. */
+  /** Sets the stored bytes of a body that was compressed or rewritten by a move, for the cache. */
   public void encodedBody(byte[] stored) {
     encodedBody = stored;
   }
 
-  /** Those bytes; null for other changes. */
+  /** The stored bytes of a compressed or rewritten body; null for other changes. */
   public byte @Nullable [] encodedBody() {
     return encodedBody;
   }
@@ -213,12 +218,12 @@ public final class RowChange implements BatchOperation {
     return old != null && old.isLogged() && (body == null || !body.isAt(old.id())) ? old : null;
   }
 
-  /** The row becomes an entry whose tree was built as a draft. */
+  /** Creates the change that stores an entry whose tree was built as a draft. */
   public static RowChange attach(Key physical, StoredRow before, Entry entry) {
     return new RowChange(physical, before, indexed(before, entry, null), Kind.ATTACH, null, null);
   }
 
-  /** The row becomes an entry with the tree of another row. */
+  /** Creates the change that stores an entry with the tree of another row. */
   public static RowChange move(TreeMove move, StoredRow before, Entry entry) {
     RowChange change =
         new RowChange(
@@ -227,7 +232,7 @@ public final class RowChange implements BatchOperation {
     return change;
   }
 
-  /** What the log gets of a {@link Kind#MOVE}. */
+  /** The log record of a {@link Kind#MOVE}. */
   public TreeMove move() {
     return Objects.requireNonNull(move);
   }
@@ -256,7 +261,10 @@ public final class RowChange implements BatchOperation {
     return fitting.with(tree.keptAs(isNew ? trees.newCollection() : tree.collection()));
   }
 
-  /** The row moves to another time in the index. It must be loaded, unless it has a body. */
+  /**
+   * Creates the change that moves a row to another time in the expiry index. The row must be
+   * loaded, unless it has a body.
+   */
   public static RowChange reindex(Key physical, StoredRow before, long millis) {
     Entry entry = before.entry();
     Body body = before.body() != null ? before.body() : Body.of(entry);
@@ -264,7 +272,7 @@ public final class RowChange implements BatchOperation {
     return new RowChange(physical, before, after, Kind.LOCAL, null, null);
   }
 
-  /** The row's body is at another position of the body log. */
+  /** Creates the change that points a row to its body's new position in the body log. */
   public static RowChange moveBody(Key physical, StoredRow before, Body moved) {
     Body body = moved.withPatch(Objects.requireNonNull(before.body()).patch());
     StoredRow after = new StoredRow(before.entry(), before.indexedExpiryMillis(), body);
@@ -276,7 +284,7 @@ public final class RowChange implements BatchOperation {
     return new RowChange(physical, before, StoredRow.ABSENT, Kind.REMOVE, null, null);
   }
 
-  /** The key, its database being the physical one. */
+  /** The physical key. */
   public Key key() {
     return key;
   }
@@ -306,22 +314,22 @@ public final class RowChange implements BatchOperation {
     return value;
   }
 
-  /** Whether the entry is another one, and not only stored in another way. */
+  /** Whether the entry itself changes, and not only the way in which it is stored. */
   public boolean changesEntry() {
     return kind != Kind.LOCAL && kind != Kind.BODY_MOVE;
   }
 
-  /** The entry as the log gets it, of a {@link Kind#PUT}: its elements are not in a tree. */
+  /** The entry that a {@link Kind#PUT} logs; its elements are not in a tree. */
   public Entry entry() {
     return Objects.requireNonNull(entry).inMemory();
   }
 
-  /** What the log gets of a {@link Kind#DELTA} or {@link Kind#PATCH}. */
+  /** The delta that a {@link Kind#DELTA} or {@link Kind#PATCH} logs. */
   public EntryDelta delta() {
     return Objects.requireNonNull(delta);
   }
 
-  /** What the log gets of a {@link Kind#SPLICE}. */
+  /** The splice that a {@link Kind#SPLICE} logs. */
   public StringSplice splice() {
     return Objects.requireNonNull(splice);
   }
@@ -390,7 +398,7 @@ public final class RowChange implements BatchOperation {
     superseded = true;
   }
 
-  /** Whether the log has to know of this. */
+  /** Whether this change needs a log record. */
   public boolean isLogged() {
     return kind != Kind.LOCAL && !superseded;
   }

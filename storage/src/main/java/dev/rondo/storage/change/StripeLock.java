@@ -5,19 +5,19 @@ import java.util.concurrent.locks.AbstractQueuedSynchronizer;
 
 /**
  * A reentrant lock with a version. {@code ReentrantLock} stores a reference to its owner, which
- * costs a barrier of the collector for each use; this one stores the thread's number.
+ * costs a garbage collector barrier on each use; this lock stores the thread's id.
  */
 final class StripeLock extends AbstractQueuedSynchronizer {
 
   private static final long serialVersionUID = 1L;
 
-  /** No thread has this number. */
+  /** No thread has this id. */
   private static final long NO_THREAD = 0;
 
   private static final AtomicLongFieldUpdater<StripeLock> VERSION =
       AtomicLongFieldUpdater.newUpdater(StripeLock.class, "version");
 
-  /** Another thread may see a stale value, but never its own number. */
+  /** The holder's thread id. Another thread may read a stale value, but never its own id. */
   private long owner = NO_THREAD;
 
   private int holds;
@@ -32,12 +32,15 @@ final class StripeLock extends AbstractQueuedSynchronizer {
     return version;
   }
 
-  /** Reads both ends of this object, which may be in two lines of the CPU cache. */
+  /** Prefetches this object by reading both its ends, which may be in two CPU cache lines. */
   long touch() {
     return getState() + version;
   }
 
-  /** Only for the holder. A row's latch publishes the version with the change. */
+  /**
+   * Increments the version; only for the lock's holder. A row's latch publishes the new version
+   * together with the change.
+   */
   void advanceVersion() {
     VERSION.lazySet(this, version + 1);
   }

@@ -20,7 +20,7 @@ public final class StripedLocks {
 
   private volatile boolean exclusive;
 
-  /** The compiler would remove reads whose result is never used, even volatile ones. */
+  /** Consumes the prefetching reads. The compiler would remove unused reads, even volatile ones. */
   @SuppressWarnings("UnusedVariable")
   private long checksum;
 
@@ -91,7 +91,7 @@ public final class StripedLocks {
     }
   }
 
-  /** The same for ascending stripes: locks all or none. */
+  /** Locks several stripes, which must ascend, for an event loop: all of them or none. */
   public boolean lockSoon(int[] stripes) {
     for (int i = 0; i < stripes.length; i++) {
       if (!lockSoon(stripes[i])) {
@@ -177,7 +177,7 @@ public final class StripedLocks {
     }
   }
 
-  /** The changes are visible. */
+  /** Ends {@link #beginChange(int[])}, once the changes are visible. */
   public void endChange(int[] stripes) {
     beginChange(stripes);
   }

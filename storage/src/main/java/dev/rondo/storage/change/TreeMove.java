@@ -10,11 +10,11 @@ import dev.rondo.storage.key.Key;
 /**
  * A row takes the tree of another one, which is removed; no page is copied.
  *
- * <p>The log cannot make the target without the source. So the table gets all rows of a
+ * <p>Log replay cannot rebuild the target without the source. So the table gets all rows of a
  * generation's moves in one batch, with the number of the last move. After a crash that number says
  * which moves the table has.
  *
- * @param number higher than those of all earlier moves
+ * @param number higher than the numbers of all earlier moves
  * @param source a physical key
  * @param target a physical key
  * @param version leads from the source's version to the target's

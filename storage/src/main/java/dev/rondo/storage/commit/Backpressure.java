@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class Backpressure {
   private static final int MAX_PARKED = 65_536;
 
-  /** After so long without room for any change, the disk counts as hanging. */
+  /** The disk counts as stalled after this time without room for any change. */
   private static final int STALLED_SECONDS = 5;
 
   private final BooleanSupplier isFull;
@@ -52,7 +52,7 @@ public final class Backpressure {
     return isPaused || isFull.getAsBoolean();
   }
 
-  /** Lets changes wait until {@link #resume}, although there is room. */
+  /** Makes changes wait until {@link #resume}, even if there is room. */
   public void pause() {
     isPaused = true;
   }
@@ -99,23 +99,26 @@ public final class Backpressure {
     return waiting;
   }
 
-  /** To be called once a second. */
+  /** To be called once per second. */
   public void secondPassed() {
     fullSeconds.updateAndGet(seconds -> isFull() ? Math.min(seconds + 1, STALLED_SECONDS) : 0);
   }
 
-  /** Whether changes have had to wait for so long that the disk seems to hang. */
+  /** Whether changes have had to wait for several seconds, so the disk seems to hang. */
   public boolean isStalled() {
     return fullSeconds.get() == STALLED_SECONDS;
   }
 
-  /** Changed rows have left the memory. */
+  /** Called when changed rows were written to the table, which makes room for parked changes. */
   public void tableWritten() {
     tableFailure = null;
     release();
   }
 
-  /** Changed rows stay in memory until a later attempt succeeds. */
+  /**
+   * Called when writing the table has failed. Changed rows stay in memory until a later attempt
+   * succeeds, so parked changes fail if there is no room.
+   */
   public void tableFailed(StoreException cause) {
     StoreException reason =
         StoreException.diskFull("changed rows cannot be written: " + cause.getMessage());
@@ -145,7 +148,7 @@ public final class Backpressure {
     }
   }
 
-  /** Nothing will be written any more. */
+  /** Fails all parked changes, because nothing more will be written. */
   public void fail(StoreException reason) {
     Task next = poll();
     while (next != null) {

@@ -9,9 +9,9 @@ public interface BatchSink {
    */
   void write(OpenBatch.Taken batch);
 
-  /** Fails as {@link #write} would, and leaves nothing behind. */
+  /** Tests whether a batch could be written: fails as {@link #write} would, but leaves no data. */
   void probe();
 
-  /** Forces everything written before to disk; may be called by any thread, while others write. */
+  /** Fsyncs everything written before; may be called by any thread, while others write. */
   void sync();
 }

@@ -22,10 +22,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Group commit. A call of {@link #commit} writes the open batch to the log on the caller's thread
- * when that is quick: it goes to the operating system's memory. Otherwise the one commit thread
- * writes it: when the log has to be fsynced, or another thread is writing. Whatever piles up
- * meanwhile becomes its next batch. There is never more than one batch being written, and no lock
- * is held for that.
+ * when that is quick, because it only goes to the operating system's memory. Otherwise the one
+ * commit thread writes it: when the log has to be fsynced, or another thread is writing. Whatever
+ * piles up meanwhile becomes its next batch. There is never more than one batch being written, and
+ * no lock is held for that.
  *
  * <p>When a write fails, the unwritten changes are lost, every thread's next commit throws once,
  * and no changes are accepted until {@link #tryAgain} finds that the log can be written. After the
@@ -50,10 +50,10 @@ public final class CommitQueue implements AutoCloseable {
   private final Condition batchEnded = lock.newCondition();
   private final StoreThreads.Serial thread;
 
-  /** How many failures each thread has received. */
+  /** The number of failures that had happened when each thread was last told of one. */
   private final ThreadLocal<Integer> reportedFailures = ThreadLocal.withInitial(() -> 0);
 
-  /** From before a batch is taken until after it was written. */
+  /** True from before a batch is taken until after it was written. */
   private volatile boolean writing;
 
   /** Whether the commit thread has work; then all other commits wait for it. */
@@ -85,25 +85,25 @@ public final class CommitQueue implements AutoCloseable {
   private final LongAdder committedRows = new LongAdder();
 
   /**
-   * Receives the results of batches; the first method is called by one thread at a time, the second
-   * under the queue's lock.
+   * Receives the results of batches. {@link #written} is called by one thread at a time, and {@link
+   * #lost} under the queue's lock.
    */
   public interface Outcomes {
     /**
-     * A batch was written; its waiting listeners are notified afterwards.
+     * Called when a batch was written; its waiting listeners are notified afterwards.
      *
      * @param forced whether it, and everything before, is on the disk
      */
     void written(OpenBatch.Taken batch, boolean forced);
 
     /**
-     * A write failed, and no changes are accepted.
+     * Called when a write has failed, and no changes are accepted.
      *
-     * @param batches what is not in the log, in order
+     * @param batches the batches that are not in the log, in order
      */
     void lost(List<OpenBatch.Taken> batches);
 
-    /** The open batch was taken or given up; called without any lock. */
+    /** Called, without any lock, when the open batch was taken or discarded. */
     void madeRoom();
   }
 
@@ -126,7 +126,7 @@ public final class CommitQueue implements AutoCloseable {
 
   /** See {@link dev.rondo.storage.store.Store#commit}. */
   public Commit commit(CommitListener whenCommitted) {
-    // the order matters: a batch leaves the open one only after writing was set
+    // isIdle checks the open batch first, because a batch is taken only after writing was set
     if (isIdle()) {
       throwOnceAfterFailure();
       return Commit.DONE;
@@ -188,7 +188,10 @@ public final class CommitQueue implements AutoCloseable {
     return failures;
   }
 
-  /** This thread has no uncommitted changes, so earlier failures do not fail its next commit. */
+  /**
+   * Keeps earlier failures from failing this thread's next commit. Only for a thread that has no
+   * uncommitted changes.
+   */
   public void skipEarlierFailures() {
     reportedFailures.set(failures);
   }
@@ -320,14 +323,14 @@ public final class CommitQueue implements AutoCloseable {
     }
   }
 
-  /** A bug leaves a batch half written, just as a disk failure does. */
+  /** Treats any exception as an I/O failure, because a bug also leaves a batch half written. */
   private static StoreException asFailure(Throwable e) {
     return e instanceof StoreException known
         ? known
         : StoreException.io("a batch could not be written: " + e, e);
   }
 
-  /** A failing listener does not prevent the next ones. */
+  /** Notifies a listener, and logs its exception, so that the next listeners still run. */
   private static void notifyListener(CommitListener listener, @Nullable StoreException failed) {
     try {
       listener.committed(failed);
@@ -361,7 +364,7 @@ public final class CommitQueue implements AutoCloseable {
     outcomes.madeRoom();
   }
 
-  /** The log cannot be fsynced: stops the queue permanently. */
+  /** Stops the queue permanently, because the log cannot be fsynced. */
   public void failed(StoreException cause) {
     isLost = true;
     lock.lock();
@@ -381,7 +384,7 @@ public final class CommitQueue implements AutoCloseable {
     }
   }
 
-  /** Forces what is written to disk; a failure stops the queue permanently. */
+  /** Fsyncs what has been written; a failure stops the queue permanently. */
   public void force() {
     StoreException known = failure;
     if (isLost && known != null) {

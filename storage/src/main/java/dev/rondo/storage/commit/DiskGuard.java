@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a reserve on the disk: while less is free, changes that add data are refused; deletions and
- * purges, which give space back, are not, nor are write-backs, which reads need, and the steps of a
- * transaction that has begun.
+ * Keeps a reserve of disk space. While less is free, changes that add data are refused. Still
+ * allowed are deletions and purges, which free space; write-backs, which reads need; and the steps
+ * of a transaction that has begun.
  */
 public final class DiskGuard {
   private static final Logger LOG = LoggerFactory.getLogger(DiskGuard.class);
@@ -65,7 +65,9 @@ public final class DiskGuard {
     return Math.max(0, freeBytes() - neededBytes());
   }
 
-  /** Whether it is full because space is missing, and not because the reserve cannot be written. */
+  /**
+   * Whether the disk counts as full for lack of space, not because the reserve cannot be written.
+   */
   public boolean lacksSpace() {
     return full && freeBytes() < neededBytes();
   }
@@ -79,7 +81,7 @@ public final class DiskGuard {
   }
 
   /**
-   * Lets a change pass or not.
+   * Refuses a change that adds data while the disk is full.
    *
    * @throws StoreException DISK_FULL
    */

@@ -48,13 +48,16 @@ public final class LogCodec {
 
   private LogCodec() {}
 
-  /** Gets the records of a frame that it has methods for, in order. Keys are physical. */
+  /**
+   * Receives the records of a frame in order; the default methods ignore them. Keys are physical.
+   */
   public interface Receiver {
 
     default void put(Key key, Entry entry) {}
 
     /**
-     * The row becomes a short one, or a head whose body is in the body log; as the table has it.
+     * The row becomes a short row, or a head whose body is in the body log. The value is encoded as
+     * in the table.
      */
     default void row(Key key, ByteCursor value) {}
 
@@ -123,7 +126,7 @@ public final class LogCodec {
     return sizeOfKey(change.key()) + Integer.BYTES + change.value().length;
   }
 
-  /** Writes that record. */
+  /** Writes the record of a change that {@linkplain RowChange#hasValue has a value}. */
   static void encodeValue(RowChange change, ByteCursor into) {
     encodeKey(change.kind() == RowChange.Kind.ROW ? ROW : HEAD, change.key(), into);
     into.putInt(change.value().length).put(change.value());
@@ -174,7 +177,7 @@ public final class LogCodec {
     into.put(key.bytes());
   }
 
-  /** Writes a database's counts as they are after what is in the frame. */
+  /** Writes a database's counts as they are after the frame's changes. */
   static void encode(RowCounts.Of counts, LogFrame into) {
     into.room(2 + 4 * Long.BYTES)
         .put(COUNTS)

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * at a time.
  */
 public final class LogSink implements BatchSink {
-  /** Frames of larger batches are written in parts. */
+  /** The frame of a batch that is larger than this is written in parts. */
   private static final long MAX_FRAME_BYTES = 4 << 20;
 
   private final Log log;
@@ -65,7 +65,7 @@ public final class LogSink implements BatchSink {
 
   @Override
   public void sync() {
-    // a frame must not count as forced before its bodies are
+    // a frame must not count as fsynced before its bodies are
     long end = log.end();
     bodies.force();
     log.force(end);

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forces the log to disk, and knows which batches are on the disk: they are numbered in the order
- * of writing.
+ * Fsyncs the log, and tracks which batches are on the disk. Batches are numbered in the order in
+ * which they were written.
  */
 public final class LogSyncer {
   private static final Logger LOG = LoggerFactory.getLogger(LogSyncer.class);
@@ -42,7 +42,7 @@ public final class LogSyncer {
   }
 
   /**
-   * A batch was written.
+   * Records that a batch was written.
    *
    * @param forced whether it, and everything before it, is on the disk already
    */
@@ -57,7 +57,7 @@ public final class LogSyncer {
   }
 
   /**
-   * Forces all written batches, if there are new ones.
+   * Fsyncs all written batches, if there are new ones.
    *
    * @param failed receives the failure, after which written batches may be lost
    */
@@ -92,7 +92,7 @@ public final class LogSyncer {
     done.forEach(waited -> run(waited.task()));
   }
 
-  /** A failing task does not prevent the next ones. */
+  /** Runs a task, and logs its exception, so that the next tasks still run. */
   private static void run(Runnable task) {
     try {
       task.run();

@@ -34,10 +34,10 @@ public final class OpenBatch {
   /** How many changes may wait for a stopped disk; beyond that, new ones are delayed. */
   public static final int MAX_OPERATIONS = 100_000;
 
-  /** The same in bytes. */
+  /** How many bytes of changes may wait for a stopped disk; beyond that, new ones are delayed. */
   public static final long MAX_BYTES = 16L << 20;
 
-  /** Larger records are encoded at the commit, and only the last one of each row in a batch. */
+  /** Records of this size or more are encoded at the commit, and only each row's last one. */
   private static final long LARGE_BYTES = 4 << 10;
 
   private static final ThreadLocal<LogFrame> SCRATCH = ThreadLocal.withInitial(LogFrame::new);
@@ -45,9 +45,9 @@ public final class OpenBatch {
   /**
    * What one commit writes.
    *
-   * @param operations in order
-   * @param records the same for the log
-   * @param weightBytes about how many bytes
+   * @param operations the operations, in order
+   * @param records the operations as log records
+   * @param weightBytes the approximate size
    * @param counts the counts of the databases where they changed, as they are after the batch
    */
   public record Taken(
@@ -77,7 +77,7 @@ public final class OpenBatch {
   @GuardedBy("lock")
   private Map<Key, RowChange> large = new HashMap<>();
 
-  // Written under the lock, whose end publishes them; read without it.
+  // Written under the lock, whose release publishes them; read without it.
   private final AtomicInteger size = new AtomicInteger();
   private final AtomicLong weightBytes = new AtomicLong();
   private volatile @Nullable StoreException refusal;
@@ -144,8 +144,8 @@ public final class OpenBatch {
   }
 
   /**
-   * The record of a small change without a value, until this thread's next call; see {@link
-   * Records}.
+   * Encodes the record of a small change without a value; null for other operations. The result is
+   * valid until this thread's next call. See {@link Records}.
    */
   private static @Nullable LogFrame encodedOrNull(BatchOperation operation, long weight) {
     if (!(operation instanceof RowChange change)
@@ -197,7 +197,10 @@ public final class OpenBatch {
     }
   }
 
-  /** A thousand APPENDs to a large string write one string to the log. */
+  /**
+   * Marks a row's earlier large record as superseded if this change replaces the whole row. So a
+   * thousand APPENDs to a large string write one string to the log.
+   */
   @GuardedBy("lock")
   private void supersede(RowChange change, long weight) {
     if (change.kind() == RowChange.Kind.MOVE || !change.isLogged()) {
@@ -215,7 +218,7 @@ public final class OpenBatch {
     }
   }
 
-  /** A database that is neither in use nor retained has no counts. */
+  /** Resets the counts of a physical database that is neither in use nor retained. */
   @GuardedBy("lock")
   private void forget(int id) {
     counts.set(id, 0, 0, 0, 0);
@@ -277,7 +280,9 @@ public final class OpenBatch {
     }
   }
 
-  /** The store closes: appended operations will be written, but no more are accepted. */
+  /**
+   * Refuses further appends, because the store is closing. Appended operations are still written.
+   */
   public void refuseMore() {
     synchronized (lock) {
       refusal = StoreException.closed();

@@ -10,9 +10,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the log gets of a batch, in order. Small changes of rows are encoded when they are made:
+ * The log records of a batch, in order. Small changes of rows are encoded when they are made:
  * outside the locks of the batch and the commit, and while they are in the CPU cache. Other
- * operations wait as they are. Not thread-safe.
+ * operations stay unencoded until the commit. Not thread-safe.
  */
 public final class Records {
 
@@ -34,7 +34,7 @@ public final class Records {
   private int valueBytes;
 
   /**
-   * @param first takes the first records, from its beginning
+   * @param first the buffer for the first records; it is cleared
    */
   Records(ByteCursor first) {
     runs.add(new Run(first.clear()));
@@ -45,7 +45,7 @@ public final class Records {
     return ByteCursor.allocate(MAX_RUN_BYTES);
   }
 
-  /** The buffer that this was made with. */
+  /** The buffer that was passed to the constructor. */
   ByteCursor firstBuffer() {
     return runs.get(0).bytes;
   }
@@ -55,12 +55,12 @@ public final class Records {
     return values;
   }
 
-  /** The length of those records. */
+  /** The total length of the records that have a value. */
   public int valueBytes() {
     return valueBytes;
   }
 
-  /** Adds the record in a frame. */
+  /** Adds a record that was encoded into a frame. */
   void add(LogFrame encoded) {
     encoded.copyContents(runWithRoom(encoded.contentBytes()).bytes);
   }
@@ -81,7 +81,7 @@ public final class Records {
   private Run runWithRoom(int length) {
     Run last = runs.get(runs.size() - 1);
     if (last.then != null || length > last.bytes.remaining()) {
-      // runs between other operations are short, unless they prove otherwise
+      // runs between other operations are usually short, so a run starts small and doubles
       int wanted = Math.min(MAX_RUN_BYTES, 2 * last.bytes.position());
       last = new Run(ByteCursor.allocate(Math.max(length, wanted)));
       runs.add(last);
@@ -89,7 +89,9 @@ public final class Records {
     return last;
   }
 
-  /** The number of its parts. */
+  /**
+   * The number of parts. A part is a run of encoded records, and at most one operation after it.
+   */
   int parts() {
     return runs.size();
   }
@@ -99,7 +101,7 @@ public final class Records {
     return runs.get(part).then;
   }
 
-  /** Encodes the parts from one to another, which is not included. */
+  /** Encodes the parts from {@code from} to {@code to}, exclusive. */
   void encode(int from, int to, LogFrame into) {
     for (Run run : runs.subList(from, to)) {
       int length = run.bytes.position();

@@ -57,7 +57,9 @@ import org.jspecify.annotations.Nullable;
  * commits before the operation completes. {@link RowOperations} does the work.
  */
 public final class DiskStore implements Store {
-  /** More rows would push each other out of the CPU cache. */
+  /**
+   * The most keys that are prefetched at once; more rows would evict each other from the CPU cache.
+   */
   private static final int MAX_PREFETCHED = 128;
 
   private final long actor;
@@ -90,7 +92,7 @@ public final class DiskStore implements Store {
    *
    * @param clock wall clock time, for expiry
    * @param random creates the actor of a new directory
-   * @throws StoreException LOCKED when it is in use, CORRUPT when it is incomplete, damaged or of a
+   * @throws StoreException LOCKED when it is in use, CORRUPT when it is incomplete, corrupt or of a
    *     newer format, IO when it cannot be read
    */
   public static DiskStore open(
@@ -415,7 +417,9 @@ public final class DiskStore implements Store {
     return parts.unreadable.keys();
   }
 
-  /** Whether a change need not wait for a lock of everything, or for room. */
+  /**
+   * Whether a change may run on this thread: it need not wait for an exclusive lock, or for room.
+   */
   private boolean mayChangeHere() {
     return !rows.isHeldExclusively() && !backpressure.isFull();
   }
@@ -535,7 +539,9 @@ public final class DiskStore implements Store {
     checkpoint(target, CheckpointMoment.NOW);
   }
 
-  /** As {@link #checkpoint(Path)}, of a point in time that the caller chooses. */
+  /**
+   * Writes a checkpoint of a point in time that the caller chooses; see {@link #checkpoint(Path)}.
+   */
   public void checkpoint(Path target, CheckpointMoment moment) {
     new CheckpointWriter(parts).write(target, moment);
   }
@@ -549,7 +555,7 @@ public final class DiskStore implements Store {
     return parts.learner;
   }
 
-  /** The writes that other nodes miss; open as long as the store. */
+  /** The writes that other nodes are missing; open as long as the store. */
   public HintStore hints() {
     return parts.hints;
   }
@@ -591,7 +597,7 @@ public final class DiskStore implements Store {
   }
 
   /**
-   * Writes a row to the table and drops it from memory; for tests that damage the table. No other
+   * Writes a row to the table and drops it from memory; for tests that corrupt the table. No other
    * thread may use the store meanwhile.
    */
   public void unload(Key key) {

@@ -35,10 +35,13 @@ public final class CommitLog implements Log {
 
   private static final String ENDING = ".log";
 
-  /** Forcing less than this delays appends too little to be worth another file. */
+  /**
+   * The least unsynced data for which a new file is begun before an fsync. An fsync of less delays
+   * appends too little to be worth another file.
+   */
   static final int MIN_ROLLED_BYTES = 256 << 10;
 
-  /** More than a block of the file system, so that the disk must find room. */
+  /** The size of a probe: more than a block of the file system, so that the disk must find room. */
   private static final int PROBE_BYTES = 8 << 10;
 
   private final Path directory;
@@ -52,9 +55,9 @@ public final class CommitLog implements Log {
   private volatile @Nullable Thread lastAppender;
 
   /**
-   * Never held while the disk is waited for. The current file and its positions change under this
-   * lock and {@link #appending}, so either is enough to read them. Only {@link #close} takes this
-   * one alone.
+   * Never held during disk I/O. The current file and its positions change under this lock and
+   * {@link #appending}, so either is enough to read them. Only {@link #close} takes this lock
+   * alone.
    */
   private final Object lock = new Object();
 
@@ -73,15 +76,15 @@ public final class CommitLog implements Log {
   @GuardedBy("lock")
   private long forced;
 
-  /** Held while files are forced: one that was ended is forced and closed by one thread. */
+  /** Held during an fsync, so that only one thread syncs and closes a file that was ended. */
   private final Object forcing = new Object();
 
-  /** Why the log could not be forced. */
+  /** Why an fsync of the log failed; null if none has. */
   @GuardedBy("forcing")
   private @Nullable IOException forceFailure;
 
   /**
-   * Whether a failed append may have left a part of a frame behind {@link #end}. Guarded by {@link
+   * Whether a failed append may have left a part of a frame after {@link #end}. Guarded by {@link
    * #appending}.
    */
   private boolean torn;
@@ -195,7 +198,7 @@ public final class CommitLog implements Log {
         });
   }
 
-  /** Writes to the end of a file. */
+  /** An operation that appends to a file. */
   private interface Appending {
     void to(LogFile file) throws IOException;
   }
@@ -221,7 +224,7 @@ public final class CommitLog implements Log {
     }
   }
 
-  /** Removes a part of a frame now if that is possible, else before the next one. */
+  /** Truncates a partly written frame now if possible, and otherwise before the next append. */
   private void cutTorn(LogFile file) {
     try {
       file.truncate(end - begin);
@@ -288,8 +291,9 @@ public final class CommitLog implements Log {
   }
 
   /**
-   * After an exception the content of the disk is unknown: the system may have dropped what it
-   * could not write. Linux reports that only once, so all later calls fail, too.
+   * Fsyncs the log up to a position. After an exception the content of the disk is unknown: the
+   * system may have dropped what it could not write. Linux reports that only once, so all later
+   * calls fail, too.
    */
   @Override
   public void force(long wanted) {
@@ -306,7 +310,7 @@ public final class CommitLog implements Log {
     }
   }
 
-  /** The system delays appends to a file that is being forced, so they go to a new file. */
+  /** Begins a new file, because the system delays appends to a file during its fsync. */
   private void rollBeforeForcing() {
     try {
       roll();

@@ -29,8 +29,8 @@ public final class DiskReserve {
   }
 
   /**
-   * Reserves the space unless that is done, by writing the whole file. Call it when the disk has
-   * plenty.
+   * Reserves the space by writing the whole file, unless it is already reserved. Call this only
+   * when the disk has plenty of free space.
    */
   public synchronized void take() {
     if (held || bytes == 0) {
@@ -57,7 +57,7 @@ public final class DiskReserve {
     void run() throws IOException;
   }
 
-  /** Writes; when that fails, once more with the room that the reserve gives back. */
+  /** Runs a write. If it fails, releases the reserve and retries the write once. */
   public void write(Write write) throws IOException {
     try {
       write.run();
@@ -70,7 +70,7 @@ public final class DiskReserve {
     }
   }
 
-  /** Gives the room back; false when there was none. */
+  /** Releases the reserved space; false if none was reserved. */
   public synchronized boolean release() {
     boolean hadRoom = held;
     held = false;
@@ -87,7 +87,7 @@ public final class DiskReserve {
     return bytes > 0 && !held;
   }
 
-  /** How many bytes it takes. */
+  /** The size of the reserve. */
   public long bytes() {
     return bytes;
   }

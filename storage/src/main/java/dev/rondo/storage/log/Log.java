@@ -4,12 +4,12 @@ import java.util.function.Consumer;
 
 /**
  * The log that makes changes durable: a sequence of frames, in files. A position counts the bytes
- * from its first one ever. Thread-safe; failures are {@link StoreException}s.
+ * since the log was created. Thread-safe; failures are {@link StoreException}s.
  */
 public interface Log extends AutoCloseable {
   /** A log as a process finds it at its start. */
   interface Source {
-    /** Passes on all complete frames in order, and continues the log behind them. */
+    /** Passes on all complete frames in order, and continues the log after them. */
     Log open(LogReader.Receiver replay);
   }
 
@@ -23,7 +23,7 @@ public interface Log extends AutoCloseable {
    */
   void append(Consumer<LogFrame> contents);
 
-  /** Fails as appending would, and leaves nothing behind. */
+  /** Tests whether the log can be written: fails as an append would, but leaves no data. */
   void probe();
 
   /**
@@ -38,7 +38,10 @@ public interface Log extends AutoCloseable {
     force(end());
   }
 
-  /** The same up to the end of a frame; later ones do not count as forced. */
+  /**
+   * Waits until the log is on the disk up to a position, the end of a frame. Later frames do not
+   * count as fsynced.
+   */
   void force(long position);
 
   /** Up to which position everything is on the disk. */
@@ -50,7 +53,7 @@ public interface Log extends AutoCloseable {
   /** Deletes the files that end at or before a position, the earliest first. */
   void removeBefore(long position);
 
-  /** Closes the files; what was not forced stays with the system. */
+  /** Closes the files; data that was not fsynced is left to the operating system. */
   @Override
   void close();
 }

@@ -9,7 +9,7 @@ public interface LogFile extends AutoCloseable {
   /** Appends bytes. After an exception any part of them may be in the file. */
   void append(byte[] bytes, int from, int length) throws IOException;
 
-  /** Cuts the file, and appends there from now on. */
+  /** Truncates the file, and appends at its new end from now on. */
   void truncate(long length) throws IOException;
 
   /** Waits until everything appended before this call is on the disk. */
@@ -32,7 +32,7 @@ public interface LogFile extends AutoCloseable {
     RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw");
     file.setLength(0);
     return new LogFile() {
-      /** The JDK allocates a native buffer as large as what it is given. */
+      /** Limits each write, because the JDK allocates a native buffer as large as the data. */
       private static final int SLICE_BYTES = 64 << 10;
 
       @Override

@@ -9,7 +9,7 @@ import java.util.zip.CRC32C;
  * thread at a time.
  */
 public sealed class LogFrame permits PartedFrame {
-  /** "RLFR": lets a reader find the next frame after a damaged one. */
+  /** "RLFR": lets a reader find the next frame after a corrupt one. */
   static final int MARKER = 0x524C4652;
 
   /** Marker, length of the contents, and up to where the log was on the disk. */
@@ -32,7 +32,7 @@ public sealed class LogFrame permits PartedFrame {
     bytes.clear().position(HEADER_BYTES);
   }
 
-  /** The buffer to write contents to, at its position, with room for so many more bytes. */
+  /** Returns the buffer to write contents to, at its position, with room for {@code moreBytes}. */
   public ByteCursor room(int moreBytes) {
     int needed = Math.addExact(Math.addExact(bytes.position(), moreBytes), CHECKSUM_BYTES);
     if (needed > bytes.capacity()) {

@@ -22,9 +22,9 @@ import org.slf4j.LoggerFactory;
  * Reads a log after a crash.
  *
  * <p>The end of a log may be incomplete: a process that was killed leaves a part of a frame, and a
- * machine that crashed leaves any part of the data that were not fsynced. The incomplete frame, and
+ * machine that crashed leaves any part of the data that was not fsynced. The incomplete frame, and
  * everything after it, is cut off; no reply has said that it was on the disk. But if later data
- * show that the incomplete frame was on the disk once, the log is damaged, and the caller decides.
+ * shows that the incomplete frame was on the disk once, the log is corrupt, and the caller decides.
  */
 public final class LogReader {
   private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
@@ -44,8 +44,8 @@ public final class LogReader {
     void frame(ByteCursor contents);
 
     /**
-     * Whether what a frame needs from other files has survived. It is asked first, for each frame
-     * that may not have been forced.
+     * Whether what a frame needs from other files has survived. Called before {@link #frame} for
+     * each frame that may not have been fsynced.
      */
     default boolean isComplete(ByteCursor contents) {
       return true;
@@ -63,7 +63,7 @@ public final class LogReader {
   /**
    * Reads all frames in order, and cuts off an incomplete end.
    *
-   * @param onDamage gets a description if the log is damaged before its end. Unless it throws, the
+   * @param onDamage gets a description if the log is corrupt before its end. Unless it throws, the
    *     log is cut off there
    * @return the position at which the log ends; 0 when there is none
    */
@@ -101,7 +101,7 @@ public final class LogReader {
         cut(i, end);
         return end;
       }
-      // a killed process leaves data unforced, and the next file will say that all is on the disk
+      // a killed process leaves data unsynced, but the next file will say that all is on the disk
       DurableFiles.force(path(i));
     }
     return end;
@@ -111,7 +111,7 @@ public final class LogReader {
     return CommitLog.file(directory, files.get(file));
   }
 
-  /** Reads the frames of a file; answers how many of its bytes are good. */
+  /** Reads the frames of a file, and returns how many of its bytes are valid. */
   private long readFile(int file, Receiver receiver) throws IOException {
     long size = Files.size(path(file));
     try (DataInputStream in =
@@ -164,7 +164,7 @@ public final class LogReader {
     return isWhole && magic == CommitLog.MAGIC && begin == position;
   }
 
-  /** Whether anything behind an incomplete place was written when that place was on the disk. */
+  /** Whether a header after an unreadable position shows that this position had been fsynced. */
   private boolean wasForced(int file, long bad) throws IOException {
     for (int i = file; i < files.size(); i++) {
       try (FileChannel channel = FileChannel.open(path(i), StandardOpenOption.READ)) {

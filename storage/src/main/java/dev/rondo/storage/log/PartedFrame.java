@@ -47,7 +47,7 @@ final class PartedFrame extends LogFrame {
     bytes.clear();
   }
 
-  /** Begins the frame; to be called first when it is not only counted. */
+  /** Writes the header. Must be called first, except in the pass that only counts the contents. */
   void begin(long contentBytes, long forced) {
     putHeader(super.room(0).duplicate().clear(), Math.toIntExact(contentBytes), forced);
   }

@@ -7,22 +7,28 @@ import java.util.Deque;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The heap memory of rows: how much they may take, how much they do, and the empty slabs.
+ * The heap memory of rows: its limits, its usage, and the empty slabs.
  *
  * <p>A part of it is <i>kept</i>: it belongs to the rows. The rest is <i>lent</i>: it is held by
- * soft references, so the collector takes it back before it would fail another allocation.
+ * soft references, so the garbage collector takes it back before it would fail another allocation.
  * Thread-safe.
  */
 final class Budget {
   private static final int MIN_SLAB_BYTES = 16 << 10;
 
-  /** Small beside a region of the collector, whose end stays empty if no slab fits there. */
+  /** Small compared with a region of the garbage collector, whose end is wasted if no slab fits. */
   private static final int MAX_SLAB_BYTES = 128 << 10;
 
-  /** Each size of cells has a partly filled slab, which must matter little. */
+  /**
+   * The fewest slabs in the budget. Each cell size has a partly filled slab, and that waste must
+   * stay small.
+   */
   private static final int MIN_SLABS = 512;
 
-  /** With its header an array is a power of two, so that slabs fill the collector's regions. */
+  /**
+   * Subtracted from a slab's length, so that with its header the array takes a power of two, and
+   * slabs fill the garbage collector's regions.
+   */
   private static final int ARRAY_HEADER_BYTES = 16;
 
   private final int slabBytes;
@@ -57,7 +63,7 @@ final class Budget {
     return slabBytes;
   }
 
-  /** A slab with any contents; the caller counts it. */
+  /** Returns a slab with arbitrary contents; the caller accounts for its memory. */
   byte[] takeSlab() {
     synchronized (spare) {
       while (!spare.isEmpty()) {
@@ -70,7 +76,7 @@ final class Budget {
     return new byte[slabBytes];
   }
 
-  /** Keeps an empty slab, because the collector would copy a new one. */
+  /** Keeps an empty slab for reuse, because the garbage collector would have to copy a new one. */
   void giveBack(byte[] slab) {
     synchronized (spare) {
       spare.add(new SoftReference<>(slab));
@@ -87,7 +93,7 @@ final class Budget {
     }
   }
 
-  /** Counts so much more, or less. */
+  /** Adds to the kept or the lent memory in use; a negative number subtracts. */
   void add(long bytes, boolean isLent) {
     (isLent ? lentBytes : keptBytes).addAndGet(bytes);
   }
@@ -117,7 +123,7 @@ final class Budget {
     return keepsTooMuch() || bytes() > maxBytes;
   }
 
-  /** Whether eviction has fallen behind, so that nothing is cached that need not be. */
+  /** Whether eviction has fallen behind. Nothing optional is cached then. */
   boolean isFarExceeded() {
     long margin = Math.max(4L * slabBytes, maxKeptBytes / 64);
     return keptBytes.get() > maxKeptBytes + margin || bytes() > maxBytes + margin;

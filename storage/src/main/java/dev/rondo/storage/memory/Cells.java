@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Allocates runs of bytes, <i>cells</i>, in large slabs, so that the collector sees few objects. A
- * slab has cells of one size. Each cell has the hash of its row as its <i>owner</i>, so that it can
- * be moved or evicted.
+ * Allocates runs of bytes, <i>cells</i>, in large slabs, so that the garbage collector sees few
+ * objects. A slab has cells of one size. Each cell has the hash of its row as its <i>owner</i>, so
+ * that it can be moved or evicted.
  *
  * <p>Thread-safe. A cell is allocated, used and freed under the latch of its owner.
  */
@@ -24,7 +24,7 @@ final class Cells {
   /** The address of no cell. */
   static final long NONE = 0;
 
-  /** An address has a slab's number and, in so many bits, an offset in units of the alignment. */
+  /** An address is a slab's number, followed by an offset of this many bits, in alignment units. */
   private static final int OFFSET_BITS = 14;
 
   static final int ADDRESS_BITS = 36;
@@ -34,15 +34,18 @@ final class Cells {
   static final int MAX_CELL_BYTES = 16 << 10;
   private static final int ALIGNMENT = 8;
 
-  /** Of the CPU cache. */
+  /** The size of a CPU cache line. */
   private static final int LINE_BYTES = 64;
 
-  /** In slabs of 128 KB each size is a fortieth above the last; smaller slabs have fewer sizes. */
+  /**
+   * Sets the spacing of cell sizes. In slabs of 128 KB each size is a fortieth above the last;
+   * smaller slabs have fewer sizes.
+   */
   private static final int SLAB_BYTES_PER_STEP = 3200;
 
   private static final int MIN_STEPS = 4;
 
-  /** The emptiest slab is looked for among so many. */
+  /** How many slabs a compaction compares to find the emptiest. */
   private static final int CANDIDATES = 32;
 
   /** The cells of one size. */
@@ -54,7 +57,7 @@ final class Cells {
     @GuardedBy("this")
     final List<Slab> open = new ArrayList<>(0);
 
-    /** Of those slabs; read without the lock as an estimate. */
+    /** The free cells of the open slabs; read without the lock as an estimate. */
     @GuardedBy("this")
     int freeCells;
 
@@ -95,7 +98,7 @@ final class Cells {
 
   private final SlabArrays arrays;
 
-  /** The length of each slab's cells, apart from the slabs: a look-up mostly waits for memory. */
+  /** The cell length of each slab. It is kept outside the slabs to save a CPU cache miss. */
   private volatile int[] capacities = new int[16];
 
   @GuardedBy("this")
@@ -119,7 +122,7 @@ final class Cells {
     int steps = Math.max(MIN_STEPS, slabBytes / SLAB_BYTES_PER_STEP);
     List<Size> all = new ArrayList<>();
     for (int least = MIN_CELL_BYTES; least <= Math.min(MAX_CELL_BYTES, slabBytes / 4); ) {
-      // as large as the same number of cells can be
+      // rounds up to the largest size at which a slab holds the same number of cells
       int cellBytes = slabBytes / (slabBytes / least) / ALIGNMENT * ALIGNMENT;
       all.add(new Size(cellBytes, slabBytes));
       least = cellBytes + Math.max(1, cellBytes / steps / ALIGNMENT) * ALIGNMENT;
@@ -133,7 +136,7 @@ final class Cells {
     numbers.set(0);
   }
 
-  /** A longer cell has a slab of its own. */
+  /** The largest cell that shares a slab. A longer cell has a slab of its own. */
   int maxCellBytes() {
     return sizes[sizes.length - 1].cellBytes;
   }
@@ -234,14 +237,14 @@ final class Cells {
     return bytes;
   }
 
-  /** As {@link #array}, without the latch: the address may be stale. */
+  /** Returns the array with a cell, or null, without the latch: the address may be stale. */
   byte @Nullable [] guessArray(long address) {
     return arrays.get((int) (address >>> OFFSET_BITS));
   }
 
   /**
-   * Reads the beginnings of some cells, from which the CPU goes on by itself. The loops are short,
-   * so that it waits for many addresses at once.
+   * Prefetches the beginnings of some cells; the CPU fetches the rest by itself. The loops are
+   * short, so that the CPU waits for many addresses at once.
    */
   int touch(long[] addresses) {
     byte[][] found = new byte[addresses.length][];
@@ -327,7 +330,7 @@ final class Cells {
 
   // For the one thread that evicts.
 
-  /** Passes the owners of the next so many cells, going round and round. */
+  /** Advances the CLOCK hand by a number of cells, wrapping around, and passes on their owners. */
   void advanceHand(int cells, IntConsumer owner) {
     @Nullable Slab[] all = slabs;
     for (int left = cells, skipped = 0; left > 0 && skipped <= all.length; ) {

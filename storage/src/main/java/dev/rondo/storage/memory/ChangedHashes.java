@@ -18,7 +18,7 @@ final class ChangedHashes {
 
   private static final int SLOTS_IN_RANGE = Slots.COUNT / RANGES;
 
-  /** The lowest bits of the key's hash do not fit beside the row hash. */
+  /** The number of low bits of the key's hash that are dropped to make room for the row hash. */
   private static final int DROPPED_BITS = 4;
 
   private static final long[] NONE = {};
@@ -43,7 +43,9 @@ final class ChangedHashes {
   @GuardedBy("itself")
   private final @Nullable Range[] ranges = new Range[RANGES];
 
-  /** Readers put these into ranges, which mostly waits for memory. */
+  /**
+   * New rows. Readers, not writers, sort them into ranges, because that causes CPU cache misses.
+   */
   @GuardedBy("this")
   private List<Chunk> fresh = new ArrayList<>();
 

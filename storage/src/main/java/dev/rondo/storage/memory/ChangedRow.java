@@ -24,7 +24,7 @@ public final class ChangedRow {
   private @Nullable Key key;
   private @Nullable StoredRow row;
 
-  /** Under the row's latch. */
+  /** Copies a row; called under the row's latch. */
   ChangedRow(int rowHash, Head head, Generation generation) {
     Contents contents = generation.rows.contents;
     this.rowHash = rowHash;
@@ -59,7 +59,7 @@ public final class ChangedRow {
     return value.length == 0;
   }
 
-  /** What the table gets of a short row or of a head. */
+  /** The value to write to the table: a short row or a head. */
   public byte[] value() {
     return value;
   }
@@ -69,7 +69,7 @@ public final class ChangedRow {
     return hasNewContents;
   }
 
-  /** Whether its body is in the body log, so that one in the table is not its own. */
+  /** Whether the row's body is in the body log, so that any body in the table is obsolete. */
   public boolean hasLoggedBody() {
     Body body = row().body();
     return body != null && body.isLogged();
@@ -90,17 +90,20 @@ public final class ChangedRow {
     return row;
   }
 
-  /** The table's row. Its time in the expiry index is known only if that {@link #changesIndex}. */
+  /**
+   * The table's row that this one replaces. Its time in the expiry index is known only if {@link
+   * #changesIndex}.
+   */
   public ReplacedRow replaced() {
     return replaced;
   }
 
-  /** Whether the row's time in the expiry index is another one than in the table. */
+  /** Whether the row's time in the expiry index differs from that of the table's row. */
   public boolean changesIndex() {
     return changesIndex || isLookedUp;
   }
 
-  /** The table's trees; null if neither it nor this row has one. */
+  /** The table's trees that this row replaces; null if neither the table's row nor this has one. */
   public @Nullable ReplacedTrees trees() {
     return trees;
   }

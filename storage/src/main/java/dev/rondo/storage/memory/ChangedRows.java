@@ -37,7 +37,7 @@ public final class ChangedRows {
   private final List<Row> group = new ArrayList<>();
 
   /**
-   * @param generations those with the same rows, the latest first
+   * @param generations the generations that share one row table, the latest first
    */
   ChangedRows(List<Generation> generations) {
     this.generations = generations;
@@ -93,7 +93,7 @@ public final class ChangedRows {
     return group.isEmpty() ? null : group.get(group.size() - 1);
   }
 
-  /** Passes the row that {@link #peek} returned. */
+  /** Moves past the row that {@link #peek} returned. */
   public void advance() {
     group.remove(group.size() - 1);
   }

@@ -35,7 +35,7 @@ final class Contents {
   /** The handle of contents that are not in memory. */
   static final long NONE = 0;
 
-  /** Replaced objects are garbage, for which the collector needs as much room again. */
+  /** Objects count double, because replaced ones are garbage that takes as much room again. */
   static final int OBJECT_FACTOR = 2;
 
   private static final int OBJECT_OVERHEAD_BYTES = 128;
@@ -52,7 +52,7 @@ final class Contents {
   private static final ThreadLocal<ByteCursor> BORROWED =
       ThreadLocal.withInitial(() -> ByteCursor.allocate(CompressedBody.MAX_PLAIN_BYTES));
 
-  /** For the reads that copy their values, and must leave a borrowed body as it is. */
+  /** A buffer for reads that copy their values, which must not overwrite a borrowed body. */
   private static final ThreadLocal<byte[]> DECOMPRESSED =
       ThreadLocal.withInitial(() -> new byte[CompressedBody.MAX_PLAIN_BYTES]);
 
@@ -70,7 +70,7 @@ final class Contents {
   /** Copies of bodies. */
   final Cells cached;
 
-  /** Each has the length of the plain body (2), that body, and the compressed one. */
+  /** Expanded bodies: the length of the plain body (2), that body, and the compressed one. */
   final Cells expanded;
 
   private final Budget budget;
@@ -92,7 +92,7 @@ final class Contents {
     return (handle & OBJECT) == OBJECT;
   }
 
-  /** Whether they are a cell, which may be an expanded one. */
+  /** Whether a handle refers to a cell, which may be an expanded one. */
   static boolean isCached(long handle) {
     return handle != NONE && !isObject(handle);
   }
@@ -158,11 +158,15 @@ final class Contents {
     return handle(CACHED, length, cached.add(body.array(), body.position(), length, owner));
   }
 
-  /** The contents of a row that has kept its body. A cell stays, because the head has the patch. */
+  /**
+   * Returns the handle for a row that has kept its body. A cell stays unchanged, because the head
+   * has the patch.
+   */
   long update(long handle, StoredRow row, int owner) {
     Entry entry = row.entry();
     if (isObject(handle) && !entry.isLoaded()) {
-      // a reader has cached them since the change read the head, whose patch may be another now
+      // a reader has cached the contents since the change read the head, and the head's patch may
+      // have changed
       return replaceByObject(
           handle, Objects.requireNonNull(row.body()).patched(elements(handle)), owner);
     }
@@ -355,7 +359,7 @@ final class Contents {
     return objectBytes.get();
   }
 
-  /** As {@link Cells#advanceHand}, for objects. */
+  /** Advances the CLOCK hand over up to {@code count} objects, and passes on their owners. */
   void advanceObjectHand(int count, IntConsumer owner) {
     for (int i = 0; i < count && !objects.isEmpty(); i++) {
       if (hand.hasNext()) {

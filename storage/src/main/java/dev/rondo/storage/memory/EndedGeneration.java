@@ -37,7 +37,7 @@ public final class EndedGeneration {
     return generation;
   }
 
-  /** The sources and targets of moves, which {@link #peek} leaves out if this is called first. */
+  /** Takes the sources and targets of moves. If this is called first, {@link #peek} omits them. */
   public List<ChangedRow> moved() {
     if (moved == null) {
       generation.moved.forEach(key -> take(rows.rowHashOf(key)));
@@ -48,7 +48,7 @@ public final class EndedGeneration {
     return moved;
   }
 
-  /** The next row, about in the order of the table; null at the end. */
+  /** The next row, roughly in the order of the table; null at the end. */
   public @Nullable ChangedRow peek() {
     while (taken.isEmpty() && (nextEntry < entries.length || nextRange < ChangedHashes.RANGES)) {
       if (nextEntry < entries.length) {
@@ -68,7 +68,7 @@ public final class EndedGeneration {
     return taken.peek();
   }
 
-  /** The writer's batch has the row that {@link #peek} returned. */
+  /** Moves past the row that {@link #peek} returned, once the writer's batch has it. */
   public void advance() {
     note(taken.remove());
   }
@@ -95,7 +95,7 @@ public final class EndedGeneration {
     }
   }
 
-  /** Forgets the rows that the table has deleted; once it has the whole generation. */
+  /** Drops the removed rows from memory; called once the table has the whole generation. */
   void forgetRemoved() {
     Arrays.stream(removed, 0, removedCount)
         .forEach(

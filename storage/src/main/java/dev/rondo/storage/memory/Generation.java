@@ -18,7 +18,7 @@ public final class Generation {
   final ChangedHashes rowHashes = new ChangedHashes();
   final ExpiryQueue expiries = new ExpiryQueue();
 
-  /** Of the rows that have, had or took a tree. */
+  /** The replaced trees of the rows that have, had or took a tree. */
   final Map<Key, ReplacedTrees> trees = new ConcurrentHashMap<>();
 
   /** The sources and targets of {@link TreeMove}s. */
@@ -41,7 +41,7 @@ public final class Generation {
     this.replacesTable = replacesTable;
   }
 
-  /** The memory that cannot be evicted until it is written, in bytes. */
+  /** The memory that cannot be evicted until this generation is written, in bytes. */
   public long weightBytes() {
     return weightBytes.get();
   }
@@ -70,7 +70,7 @@ public final class Generation {
     replayCost.addAndGet(cost);
   }
 
-  /** The number of its last move; 0 for none. */
+  /** The number of this generation's last tree move; 0 for none. */
   public long lastMove() {
     return lastMove.get();
   }

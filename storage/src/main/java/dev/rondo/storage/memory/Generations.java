@@ -21,14 +21,14 @@ public final class Generations {
   private final Watermark watermark;
   private final long seed;
 
-  // These change with everything locked, except when a generation was written.
+  // These fields change with everything locked, except when a generation was written.
   @GuardedBy("this")
   private int lastGeneration;
 
   private volatile Generation current;
   private volatile @Nullable EndedGeneration beingWritten;
 
-  /** The generations that removals have replaced, until the log has these. */
+  /** The generations that removals have replaced, kept until the removals are in the log. */
   @GuardedBy("this")
   private final List<Generation> removed = new ArrayList<>();
 
@@ -78,7 +78,7 @@ public final class Generations {
         : List.of(latest, earlier.generation());
   }
 
-  /** Runs a scan. It must make its cursor of the table inside, and must not take keys' locks. */
+  /** Runs a scan. The scan must open its table cursor inside this call, and must not lock keys. */
   public <T> T scan(Function<ChangedRows, T> scan) {
     return watermark.whileFixed(() -> scan.apply(new ChangedRows(unwritten())));
   }
@@ -93,7 +93,7 @@ public final class Generations {
   }
 
   /**
-   * The table has the ended generation, whose rows can be evicted from now on.
+   * Records that the table has the ended generation, whose rows can be evicted from now on.
    *
    * @param locks are taken for each large value, whose memory is given back
    */
@@ -132,7 +132,10 @@ public final class Generations {
     };
   }
 
-  /** The writer may have ended the new generation. It takes no rows before a commit succeeds. */
+  /**
+   * Restores the rows from before a removal. The table's writer may have ended the new generation
+   * meanwhile, but it takes no rows before a commit succeeds.
+   */
   private synchronized void undoRemoval(Generation before, Generation after) {
     removed.remove(before);
     EndedGeneration writing = beingWritten;

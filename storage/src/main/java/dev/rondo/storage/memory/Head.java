@@ -32,7 +32,7 @@ final class Head {
   /** The value includes the contents. */
   static final int WHOLE = 1 << 1;
 
-  /** The table's body or tree is not this row's: its generation replaces or deletes that. */
+  /** The table's body or tree is obsolete: writing this row's generation replaces or deletes it. */
   static final int NEW_CONTENTS = 1 << 2;
 
   /** An old state that only the table's writer still needs; look-ups skip it. */
@@ -149,7 +149,7 @@ final class Head {
     RowKey.encode(key, ByteCursor.wrap(bytes, at + KEY, keyLength()));
   }
 
-  /** Replaces all but the key and the uses. */
+  /** Replaces everything except the key and the usage bits. */
   void write(Value value, ReplacedRow replaced, int generation, long contents, int moreFlags) {
     boolean differs = value.differsInIndex(replaced);
     flags(
@@ -198,7 +198,7 @@ final class Head {
     flags(flags() | flag);
   }
 
-  /** The number of the generation of its last change; 0 if it came from the table. */
+  /** The number of the generation of the row's last change; 0 if the row came from the table. */
   int generation() {
     return (int) INT.get(bytes, at + GENERATION);
   }
@@ -221,9 +221,9 @@ final class Head {
     LONG.set(bytes, at + CONTENTS, handle);
   }
 
-  // Uses. Nothing is written that has not changed, so that readers share the CPU caches.
+  // Usage. A field is written only if it changes, so that readers can share its CPU cache line.
 
-  /** In seconds since 1970. */
+  /** When the row was last used, in seconds since 1970. */
   int lastUse() {
     return (int) INT.get(bytes, at + LAST_USE);
   }
@@ -243,14 +243,16 @@ final class Head {
     }
   }
 
-  /** The hand passes the row; returns whether it was used since the last time. */
+  /**
+   * Clears the row's CLOCK bit, and returns whether the row was used since the hand last passed.
+   */
   boolean age() {
     boolean wasUsed = is(USED);
     flags(flags() & ~USED);
     return wasUsed;
   }
 
-  /** The same for the contents. */
+  /** Decrements the use count of the contents, and returns whether it was above zero. */
   boolean ageContents() {
     boolean wereUsed = is(CONTENTS_USES);
     flags(flags() - (wereUsed ? CONTENTS_USE : 0));
@@ -274,7 +276,7 @@ final class Head {
     if (last < 0) {
       return Arrays.equals(bytes, name, name + wanted.length, wanted, 0, wanted.length);
     }
-    // For a short key, that method takes longer to start than to compare.
+    // For a short key, Arrays.equals takes longer to start than to compare.
     long difference = (long) LONG.get(bytes, name + last) ^ (long) LONG.get(wanted, last);
     for (int i = 0; i < last; i += Long.BYTES) {
       difference |= (long) LONG.get(bytes, name + i) ^ (long) LONG.get(wanted, i);
@@ -338,7 +340,9 @@ final class Head {
         is(INDEX_DIFFERS) ? (long) LONG.get(bytes, valueEnd()) : ownIndexMillis);
   }
 
-  /** The same, if this row's time is not at hand. */
+  /**
+   * The table's row that this one replaces. Decodes this row's time in the expiry index if needed.
+   */
   ReplacedRow replaced() {
     return replaced(is(INDEX_DIFFERS) ? StoredRow.NOT_INDEXED : row().indexedExpiryMillis());
   }

@@ -5,13 +5,15 @@ import java.time.InstantSource;
 
 /** How long ago the rows in memory were used. Thread-safe. */
 public final class IdleTimes {
-  /** The places of the index that are read while its latch is held once. */
+  /** How many places of the index are read each time its latch is taken. */
   private static final int STEP_PLACES = 256;
 
   private final Generations generations;
   private final InstantSource clock;
 
-  /** The time of uses, in seconds since 1970. Asking the clock for each would cost too much. */
+  /**
+   * The time that uses record, in seconds since 1970. Reading the clock for each costs too much.
+   */
   private volatile int second;
 
   IdleTimes(Generations generations, InstantSource clock) {

@@ -13,7 +13,7 @@ abstract class Latch {
   private static final AtomicIntegerFieldUpdater<Latch> HOLDERS =
       AtomicIntegerFieldUpdater.newUpdater(Latch.class, "holders");
 
-  /** Some microseconds. A holder that takes longer has probably lost its CPU. */
+  /** How often to spin: a few microseconds. A holder that takes longer was probably descheduled. */
   private static final int SPINS = 200;
 
   private static final long PAUSE_NANOS = 20_000;

@@ -5,13 +5,13 @@ import dev.rondo.storage.change.DatabaseMap;
 /** Keeps the rows in memory within their limits, and reports their size. Thread-safe. */
 public final class MemoryLimiter {
 
-  /** What a thread that adds a row does at most to make room: less than a millisecond. */
+  /** The most eviction steps of a thread that adds a row: less than a millisecond. */
   static final int FEW_STEPS = 8;
 
-  /** The same for regular work: some ten milliseconds. */
+  /** The most eviction steps of the periodic work: tens of milliseconds. */
   private static final int MANY_STEPS = 2048;
 
-  /** The memory that a step passes if the cells are small. */
+  /** The memory that one eviction step covers if the cells are small. */
   private static final int MIN_STEP_BYTES = 8 << 10;
 
   private final Generations generations;

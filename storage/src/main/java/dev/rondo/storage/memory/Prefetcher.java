@@ -13,7 +13,9 @@ final class Prefetcher {
 
   private final RowTable rows;
 
-  /** The compiler would remove reads whose result is never used. */
+  /**
+   * Consumes the prefetching reads, which the compiler would remove if their result were unused.
+   */
   @SuppressWarnings("UnusedVariable")
   private int checksum;
 

@@ -7,8 +7,8 @@ import dev.rondo.storage.entry.StoredRow;
  * What is known of the table's row that a changed row replaces: enough to delete what it leaves
  * behind, without reading it.
  *
- * @param flags what it has
- * @param indexMillis its time in the expiry index, or {@link StoredRow#NOT_INDEXED}
+ * @param flags what the table's row has, such as a body
+ * @param indexMillis that row's time in the expiry index, or {@link StoredRow#NOT_INDEXED}
  */
 public record ReplacedRow(int flags, long indexMillis) {
   private static final int EXISTS = 1;
@@ -39,12 +39,12 @@ public record ReplacedRow(int flags, long indexMillis) {
     return (flags & EXISTS) != 0;
   }
 
-  /** Whether the table has its body. */
+  /** Whether the replaced row has a body in the table. */
   public boolean hasBody() {
     return (flags & HAS_BODY) != 0;
   }
 
-  /** Whether its body is a large one. */
+  /** Whether the replaced row's body is a large one, which is stored in parts. */
   public boolean hasParts() {
     return (flags & HAS_PARTS) != 0;
   }

@@ -41,7 +41,7 @@ public final class ReplacedTrees {
     return collection;
   }
 
-  /** That tree, if it was needed for the change. */
+  /** The tree of the table's row if the change needed it; otherwise null. */
   public @Nullable TreeElements tree() {
     return tree;
   }
@@ -55,7 +55,7 @@ public final class ReplacedTrees {
     drafts = Stream.concat(drafts.stream(), Stream.of(draft)).toList();
   }
 
-  /** The table has all pages of {@link #tree}, so they are not held in memory any more. */
+  /** Drops the pages of {@link #tree} from memory, once the table has all of them. */
   void release(PageSource source) {
     TreeElements held = tree;
     tree = held == null ? null : held.withoutStored(source);

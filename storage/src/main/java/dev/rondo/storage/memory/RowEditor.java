@@ -46,7 +46,10 @@ final class RowEditor {
     }
   }
 
-  /** Most touches and most changes of a counter or a field leave all else as it is. */
+  /**
+   * Whether a change only overwrites the head's value with one of the same length. That holds for
+   * most touches, and most changes of a counter or a field.
+   */
   private static boolean changesOnlyValue(RowChange change, Head head) {
     StoredRow after = change.after();
     return change.kind() == RowChange.Kind.ROW
@@ -160,7 +163,7 @@ final class RowEditor {
         row, row.body() == null && !(row.entry().elements() instanceof TreeElements));
   }
 
-  /** Leaves a head to the table's writer, and returns the contents that the row goes on with. */
+  /** Leaves an old head to the table's writer, and returns the contents for the row's new head. */
   private static long supersede(RowTable rows, Head old, boolean keepsBody, int rowHash) {
     old.set(Head.SUPERSEDED);
     long contents = old.contents();
@@ -171,7 +174,9 @@ final class RowEditor {
     return contents;
   }
 
-  /** A cell in the index that replaces the row's old one, if there is one: the same if it fits. */
+  /**
+   * Returns an indexed cell for a row's new head: the old cell if the head fits, or else a new one.
+   */
   private static Head cellFor(
       RowTable rows, RowIndex index, int rowHash, Key key, int bytes, @Nullable Head old) {
     if (old == null) {
@@ -266,7 +271,10 @@ final class RowEditor {
         });
   }
 
-  /** The row stays a changed one, because the table may not have its earlier state. */
+  /**
+   * Restores a head's earlier state. The row still counts as changed, because the table may not
+   * have that state.
+   */
   private void undo(RowChange change, RowTable rows, RowIndex index, int rowHash, Head head) {
     StoredRow before = change.before();
     int generation = head.generation();
@@ -287,7 +295,10 @@ final class RowEditor {
     cell.write(value, replaced, generation, contents, superseded | flagsOf(row, generation));
   }
 
-  /** The contents of a row that was not loaded are on the disk; those in memory may be newer. */
+  /**
+   * Restores the contents of a row with a stored body. If they were not loaded, they are left to
+   * the disk, because the contents in memory may be newer.
+   */
   private static long undoBody(RowChange change, RowTable rows, long present, int rowHash) {
     rows.contents.free(present);
 

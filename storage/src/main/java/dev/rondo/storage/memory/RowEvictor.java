@@ -13,21 +13,21 @@ import java.util.function.BooleanSupplier;
  * cells to empty whole slabs, and otherwise evicts what the table on the disk has, by the CLOCK
  * algorithm: a hand passes the cells, and evicts those that were not used since its last turn.
  *
- * <p>Expanded bodies shrink before anything is evicted. Contents go before heads, while these take
- * at most two thirds of the memory: a head is enough for a touch. {@link UnusedRows} evicts the
- * heads that are not worth keeping. Thread-safe; one thread evicts at a time, and the others do not
- * wait for it.
+ * <p>Expanded bodies shrink before anything is evicted. Contents are evicted before heads, as long
+ * as heads take at most two thirds of the memory: a head is enough for a touch. {@link UnusedRows}
+ * evicts the heads that are not worth keeping. Thread-safe; one thread evicts at a time, and the
+ * others do not wait for it.
  */
 final class RowEvictor {
-  /** The cells that the hand passes in a step: some ten microseconds. */
+  /** The cells that the hand passes in a step, which takes tens of microseconds. */
   private static final int STEP_CELLS = 128;
 
   private static final int STEP_OBJECTS = 8;
 
-  /** Emptying a slab of heads takes as long as so many steps. */
+  /** How many steps the emptying of a slab of heads counts as. */
   private static final int STEPS_OF_SLAB = 8;
 
-  /** Without need, slabs are emptied only if more than this part of them is free. */
+  /** Unless memory is short, slabs are emptied only if more than 1/n of their memory is free. */
   private static final int MAX_FREE_SHARE = 4;
 
   private final RowTable rows;
@@ -37,7 +37,7 @@ final class RowEvictor {
   private final ReentrantLock lock = new ReentrantLock(true);
   private final UnusedRows unused;
 
-  /** Guarded by the lock, through {@link #locked}. */
+  /** Counts the random choices of a hand. Guarded by the lock, through {@link #locked}. */
   private long draws;
 
   @GuardedBy("lock")
@@ -51,7 +51,7 @@ final class RowEvictor {
     this.unused = new UnusedRows(rows, watermark, this::evictContents);
   }
 
-  /** Frees memory until the rows fit the budget, or the work of so many steps is done. */
+  /** Frees memory until the rows fit the budget, or {@code maxSteps} steps are done. */
   void makeRoom(int maxSteps) {
     for (int left = maxSteps; left > 0 && budget.isExceeded(); ) {
       if (locked(this::compact)) {

@@ -44,7 +44,10 @@ final class RowIndex extends Latch {
     return from((place + 1) & (entries.length - 1), rowHash);
   }
 
-  /** As {@link #next}, but beginning with the place itself, whose row was removed. */
+  /**
+   * Searches for a row hash from a place on, inclusive. After a removal, the search continues at
+   * the same place.
+   */
   int from(int start, int rowHash) {
     long[] all = entries;
     long wanted = (long) rowHash << Cells.ADDRESS_BITS;

@@ -26,15 +26,15 @@ public final class RowMemory {
   /**
    * The memory of rows.
    *
-   * @param keptBytes what belongs to them
-   * @param allBytes that, and what is lent to them
+   * @param keptBytes the memory that belongs to the rows
+   * @param allBytes the kept memory plus the lent memory
    */
   public record Limits(long keptBytes, long allBytes) {}
 
   /**
    * Creates the memory of a store that has just been opened.
    *
-   * @param opens how often that has happened
+   * @param opens how many times the store has been opened
    * @param seed a random number that clients do not know
    * @param isTableEmpty whether there are no rows on the disk, so that none is looked up there
    */
@@ -98,7 +98,7 @@ public final class RowMemory {
         .get(physical, needsElements, borrows, needsElements ? idleTimes.second() : 0);
   }
 
-  /** As {@link #get} with the contents, but the key does not count as used. */
+  /** Looks up a row with its contents, without counting a use of the key. */
   public @Nullable StoredRow peek(Key physical) {
     return generations.current().rows.get(physical, true, false, 0);
   }
@@ -148,7 +148,9 @@ public final class RowMemory {
         (head, index, place) -> !head.isOf(physical) || !watermark.has(head.generation()));
   }
 
-  /** The table has no rows of some physical databases any more; with everything locked. */
+  /**
+   * Records that some physical databases have no more rows in the table; with everything locked.
+   */
   public void purged(BitSet ids) {
     ids.stream().forEach(id -> generations.current().rows.setEvicted(id, false));
   }

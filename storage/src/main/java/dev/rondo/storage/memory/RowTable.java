@@ -26,7 +26,9 @@ final class RowTable {
 
   private static final int MAX_PARTS = 1024;
 
-  /** Few parts stay in the CPU cache, and small ones grow quickly. */
+  /**
+   * Sets the number of index parts. Few parts stay in the CPU cache, but small ones grow quickly.
+   */
   private static final int KEPT_BYTES_PER_PART = 2 << 20;
 
   private static final int MIN_PARTS = 128;
@@ -104,7 +106,7 @@ final class RowTable {
     return RowIndex.NOWHERE;
   }
 
-  /** That state, or null. Unlike {@link #head}, this always allocates. */
+  /** The head of a key's present state, or null. Unlike {@link #head}, this always allocates. */
   @Nullable Head find(RowIndex index, int rowHash, Key key) {
     int place = placeOf(index, rowHash, key);
     return place == RowIndex.NOWHERE ? null : head(index, place);

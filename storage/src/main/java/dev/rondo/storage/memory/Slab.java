@@ -3,7 +3,8 @@ package dev.rondo.storage.memory;
 import java.util.Arrays;
 
 /**
- * The use of a slab of {@link Cells}, which has cells of one size. Changed under its size's lock.
+ * Tracks the used and free cells of a slab of {@link Cells}, all of one size. Changed under its
+ * size's lock.
  */
 final class Slab {
   /** This object and the headers of its arrays. */

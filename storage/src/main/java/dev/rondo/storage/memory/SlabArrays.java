@@ -7,12 +7,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The arrays of the slabs of {@link Cells}, by number. Those of lent memory are held softly, so
  * that the collector takes them when the heap is full. One reference serves a <i>group</i> of
- * slabs: a look-up mostly waits for memory, and few references stay in the CPU cache.
+ * slabs: the cost of a look-up is mostly cache misses, and a few references stay in the CPU cache.
  *
  * <p>Changed by one thread at a time. The latch of a cell's owner publishes its slab to others.
  */
 final class SlabArrays {
-  /** A thread that uses a slab during a collection may keep its whole group alive. */
+  /**
+   * The slabs in a group. A thread that uses one during a collection may keep all of them alive.
+   */
   private static final int GROUP_SLABS = 32;
 
   private final boolean isLent;
@@ -27,7 +29,7 @@ final class SlabArrays {
     this.isLent = isLent;
   }
 
-  /** Null if there is no such slab, or the collector has taken it. */
+  /** Returns a slab's array; null if there is no such slab, or the collector has taken it. */
   byte @Nullable [] get(int number) {
     if (!isLent) {
       byte[][] all = kept;

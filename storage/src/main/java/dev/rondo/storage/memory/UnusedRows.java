@@ -6,29 +6,32 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Evicts the rows that would keep the contents of active ones out of memory: those of flushed
- * databases, and, while contents are being evicted, those that have been idle much longer than
- * these.
+ * Evicts the rows that would keep the contents of active ones out of memory: rows of flushed
+ * databases and, while contents are being evicted, rows that have been idle much longer than those
+ * contents.
  *
  * <p>It walks the index, whose order is random, and goes on only while it finds such rows. So it
  * costs next to nothing when there are few. Thread-safe.
  */
 final class UnusedRows {
-  /** The places of the index that are visited while its latch is held once. */
+  /** How many places of the index are visited each time its latch is taken. */
   private static final int STEP_PLACES = 256;
 
-  /** Some ten milliseconds. */
+  /** The most places that one walk visits, which takes tens of milliseconds. */
   private static final int MAX_PLACES = 128 << 10;
 
-  /** A walk ends after so many places without an eviction. */
+  /** A walk ends after this number of places without an eviction. */
   private static final int MAX_FRUITLESS_PLACES = 512;
 
-  /** A head takes about a tenth of the memory of its contents, so it may stay idle for longer. */
+  /**
+   * How many times longer than evicted contents a head may stay idle. It takes about a tenth of the
+   * memory of its contents.
+   */
   private static final int IDLE_FACTOR = 16;
 
   private static final int MIN_IDLE_SECONDS = 60;
 
-  /** The table is written early when walks have met so many unused rows that it lacks. */
+  /** The table is written early when walks have met this number of unused rows that it lacks. */
   private static final int MANY_UNWRITTEN = 4096;
 
   private final RowTable rows;
@@ -64,7 +67,9 @@ final class UnusedRows {
     this.evictContents = evictContents;
   }
 
-  /** Memory is short, so contents that were last used at this second had to go. */
+  /**
+   * Records that contents which were last used at the given second were evicted for lack of memory.
+   */
   void contentsEvicted(int lastUse) {
     synchronized (evictions) {
       evicted++;
@@ -104,7 +109,7 @@ final class UnusedRows {
     return unwritten >= MANY_UNWRITTEN;
   }
 
-  /** Returns whether it has freed any memory. */
+  /** Visits the next places of the index, and returns whether any memory was freed. */
   @GuardedBy("this")
   private boolean step(DatabaseMap databases, long idleBefore) {
     RowIndex index = indexes.get(part);

@@ -8,15 +8,15 @@ import java.util.function.Supplier;
  * The last generation that the table has. Raising it makes all rows of a generation evictable at
  * once. Thread-safe.
  *
- * <p>A generation writes at most one body for a key to the table. So its id is the generation's
- * number, together with the number of times that the store was opened.
+ * <p>A generation writes at most one body for a key to the table. So the body's id is the
+ * generation's number, together with the number of times that the store was opened.
  */
 final class Watermark {
   private final long opens;
 
   /**
-   * A scan reads the table as it was at its beginning, and the changed rows as they are. So these
-   * must stay in memory until it ends.
+   * Keeps the watermark fixed during scans. A scan reads the table as it was when the scan began,
+   * and the changed rows as they are now, so those rows must stay in memory until it ends.
    */
   private final ReentrantReadWriteLock scans = new ReentrantReadWriteLock();
 
@@ -50,7 +50,7 @@ final class Watermark {
     }
   }
 
-  /** Waits for the scans in progress. */
+  /** Raises the watermark, after waiting for the scans in progress. */
   void raise(int generation) {
     scans.writeLock().lock();
     try {

@@ -30,7 +30,7 @@ final class WrittenContents {
     }
   }
 
-  /** Lets go of the pages that the table has now, and of contents that are too large to cache. */
+  /** Frees the pages that the table has now, and contents that are too large to cache. */
   private boolean release(Generation generation, ChangedRow row, Head head, PageSources pages) {
     Contents contents = generation.rows.contents;
     long handle = head.contents();

@@ -5,7 +5,7 @@
  * <p><b>A row</b> has a {@code Head}: a cell with its key, its version, and the contents if they
  * are short. Longer {@code Contents} are a second cell, or objects. {@code Cells} are parts of
  * large arrays, and the {@code RowIndex} is arrays of numbers. So the collector has little to
- * visit, however many sessions there are. Readers get copies; one that has finished at once may
+ * visit, however many sessions there are. Readers get copies; a reader that finishes at once may
  * borrow long values instead.
  *
  * <p><b>A change</b> ({@code MemoryChanges}) rewrites the head in place ({@code RowEditor}), and

@@ -35,17 +35,18 @@ public final class BodyMover {
     this.databases = databases;
   }
 
-  /** Reads what {@link #moves} needs of a row; takes no lock. */
+  /** Reads the head of a row, which {@link #moves} needs; takes no lock. */
   public Loaded head(Key physical) {
     return lookup.find(physical, false);
   }
 
   /**
-   * Moves a body if its row still has it; false if it may be needed where it is.
+   * Moves a body if its row still refers to it.
    *
    * @param head may be stale
-   * @param record null if it is damaged
+   * @param record null if the record is corrupt
    * @param appended receives the length of the new record
+   * @return false if the body may still be needed at its old position
    */
   public boolean moves(
       Loaded head,
@@ -92,7 +93,7 @@ public final class BodyMover {
   /** Returns the row's body if it is at a position and may be moved. */
   private @Nullable Body liveBody(Loaded head, StoredRow row, long position) {
     Body body = row.body();
-    // a row that awaits its purge must not change, because its id is given to another one
+    // a row that awaits its purge must not change, because its database id will be reused
     return body != null && body.isAt(position) && databases.isKept(head.key().database())
         ? body
         : null;

@@ -31,10 +31,10 @@ import java.util.Objects;
  * wait for the disk.
  */
 public final class BodySampler {
-  /** So many rows of the table are searched for bodies. */
+  /** The most rows of the table that are searched for bodies. */
   private static final int MAX_ROWS = 16 * RecentBodies.CAPACITY;
 
-  /** So many bodies of a kind decide whether it is compressible. */
+  /** The number of bodies of one kind that are tested to decide whether it is compressible. */
   private static final int TRIAL_BODIES = 16;
 
   private final BodyLog bodies;
@@ -57,7 +57,7 @@ public final class BodySampler {
     this.unreadable = unreadable;
   }
 
-  /** A sample; it is empty if there are fewer bodies than the minimum. */
+  /** Takes a sample, which is empty if there are fewer bodies than the minimum. */
   public Dictionaries.Sample take(int minBodies) {
     Chosen chosen = new Chosen();
     bodies.recent().since(0).forEach(write -> chosen.offer(write.key()));
@@ -79,7 +79,10 @@ public final class BodySampler {
     return ValueKind.of(physical, BodyRecord.plainBytes(physical, body));
   }
 
-  /** The table is in the order of hashes, so its first rows are as good as random ones. */
+  /**
+   * Returns the keys of the table's first suitable rows. The table is in hash order, so these are
+   * as good as random ones.
+   */
   private List<Key> firstKeys(Table.Cursor cursor, Chosen chosen) {
     List<Key> found = new ArrayList<>();
     RowWalk rows = new RowWalk(cursor, unreadable);
@@ -130,7 +133,7 @@ public final class BodySampler {
       }
     }
 
-    /** Adds the present contents of a row, so without the fields that a patch removed. */
+    /** Adds the current contents of a row, which exclude the fields that a patch has removed. */
     private void add(Key physical, StoredRow row) {
       byte[] body = BodyCodec.encode(Body.NO_ID, row.entry());
       if (body.length > CompressedBody.MAX_PLAIN_BYTES) {

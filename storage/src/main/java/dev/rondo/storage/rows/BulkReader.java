@@ -16,9 +16,9 @@ import java.util.BitSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Reads rows past the cache, one by one or in the order of the body log. Thread-safe. */
+/** Reads rows without caching them, one by one or in the order of the body log. Thread-safe. */
 public final class BulkReader implements BulkReads {
-  /** A body of 2 KB that is read alone brings one and a half blocks of 4 KB from the disk. */
+  /** The read amplification of single reads: a body of 2 KB takes 1.5 blocks of 4 KB on average. */
   private static final int SINGLE_READ_FACTOR = 3;
 
   private final RowOperations rows;

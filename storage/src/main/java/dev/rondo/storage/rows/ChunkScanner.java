@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * database skips the slots, and the parts of slots, in which it has no rows or only deleted ones.
  */
 public final class ChunkScanner {
-  /** After skipping so many rows, a chunk ends even if it is not full. */
+  /** A chunk ends after this number of skipped rows, even if it is not full. */
   public static final int MAX_PASSED_ROWS = 10_000;
 
   private final RowScanner scanner;
@@ -40,9 +40,9 @@ public final class ChunkScanner {
    * @param databaseOf the database number in the returned keys for a physical database; negative to
    *     skip its rows
    * @param firstSlot the first slot, 0 to 16383
-   * @param lastSlot the last one, included
+   * @param lastSlot the last slot, inclusive
    * @param onlyOnce whether the rows will not be read again soon, so that they are not cached
-   * @param onlyId the physical database, of which tombstones are not needed; {@link #SEVERAL}
+   * @param onlyId the only physical database, whose tombstones are not needed; or {@link #SEVERAL}
    */
   record Range(
       IntUnaryOperator databaseOf, int firstSlot, int lastSlot, boolean onlyOnce, int onlyId) {
@@ -68,12 +68,12 @@ public final class ChunkScanner {
       return databaseOf.applyAsInt(id) >= 0;
     }
 
-    /** The place from which to continue. */
+    /** The position from which the scan continues. */
     private long from(long cursor) {
       return Math.max(cursor, ScanChunk.cursorAt(firstSlot, 0));
     }
 
-    /** The place after the last that is wanted. */
+    /** The position after the last one in the range. */
     private long end() {
       return ScanChunk.cursorAt(lastSlot + 1, 0);
     }
@@ -140,7 +140,7 @@ public final class ChunkScanner {
     return scanner.scan(lastSlot, chunk.range.onlyOnce(), rows -> merge(rows, run, changed, chunk));
   }
 
-  /** Fills the chunk from both sources; true when both are at their end. */
+  /** Fills the chunk from the visible rows and the overlay; true when both are exhausted. */
   private static boolean merge(
       MergedRows rows, Run run, NavigableMap<byte[], StoredRow> changed, Chunk chunk) {
     Range range = chunk.range;
@@ -168,7 +168,10 @@ public final class ChunkScanner {
     return addChangedBefore(null, changed, chunk);
   }
 
-  /** Moves on; to the database's next part of a slot if rows of others are in the way. */
+  /**
+   * Moves to the next row. If rows of other databases are in the way, seeks to the next part of a
+   * slot that the scanned database uses.
+   */
   private static boolean next(MergedRows rows, Chunk chunk) {
     SlotCounts.OfDatabase database = chunk.usedSlots;
     if (database != null && chunk.hasPassedLast) {
@@ -180,7 +183,10 @@ public final class ChunkScanner {
     return rows.next();
   }
 
-  /** Adds the changed rows before a row, or all; false when the chunk was full before. */
+  /**
+   * Adds the changed rows that precede a row key, or all of them if the key is null. Returns false
+   * if the chunk became full first.
+   */
   private static boolean addChangedBefore(
       byte @Nullable [] rowKey, NavigableMap<byte[], StoredRow> changed, Chunk chunk) {
     while (!changed.isEmpty()) {
@@ -207,7 +213,7 @@ public final class ChunkScanner {
     private int passed;
     private boolean hasPassedLast;
 
-    /** Null if no slot may be skipped. */
+    /** The slots that the scanned database uses; null if no slot may be skipped. */
     private SlotCounts.@Nullable OfDatabase usedSlots;
 
     Chunk(Range range, int maxRows) {

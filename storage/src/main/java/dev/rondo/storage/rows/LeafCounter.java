@@ -15,18 +15,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Returns the leaves of slots. Unknown ones are computed from the rows, a few slots at a time and
- * in limited steps, while others read and write.
+ * Returns the Merkle leaves of slots. Unknown leaves are computed from the rows, a few slots at a
+ * time and in limited steps, while others read and write.
  */
 public final class LeafCounter {
   private static final int STEP_ROWS = 2048;
 
-  /** Slots that share one wait for writers and one iterator, which cost more than a small slot. */
+  /**
+   * How many slots are counted together. They share one wait for writers and one iterator, which
+   * cost more than counting a small slot.
+   */
   private static final int SLOTS_AT_ONCE = 64;
 
   private static final byte[] END = {};
 
-  /** After so many attempts, a slot that changes too fast is left for later. */
+  /** How often counting a slot is tried before a slot that changes too fast is left for later. */
   private static final int MAX_ATTEMPTS = 5;
 
   private final MerkleLeaves leaves;
@@ -70,7 +73,7 @@ public final class LeafCounter {
 
   private void count(int firstSlot, int lastSlot) {
 
-    // each with the row key at which it continues
+    // the slots being counted, each with the row key at which its count continues
     Map<MerkleLeaves.Counting, byte[]> open = new LinkedHashMap<>();
     try {
       for (int slot = firstSlot; slot <= lastSlot; slot++) {

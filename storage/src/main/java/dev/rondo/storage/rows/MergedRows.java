@@ -52,7 +52,7 @@ final class MergedRows {
   }
 
   /**
-   * As {@link #seek}, for a position after all rows that were passed. It seeks only if it has to.
+   * Seeks to a position after all rows that were passed, and moves the cursors only if it has to.
    */
   boolean skipTo(byte[] from) {
     if (!isPositioned) {
@@ -78,7 +78,7 @@ final class MergedRows {
     return selectNext();
   }
 
-  /** Decides which of both rows comes first. */
+  /** Selects the earlier of the next changed row and the table's next row. */
   private boolean selectNext() {
     byte[] inTable = tableHasRow && table != null ? table.rowKey() : AFTER_ALL;
     ChangedRows.Row first = changed.peek();

@@ -2,5 +2,5 @@ package dev.rondo.storage.rows;
 
 import org.jspecify.annotations.Nullable;
 
-/** The result of a transaction, which may be null, so that it can be distinguished from none. */
+/** Wraps the result of a transaction, so that a null result differs from no result. */
 public record Result<T extends @Nullable Object>(T value) {}

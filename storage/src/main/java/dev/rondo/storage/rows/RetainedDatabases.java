@@ -38,13 +38,22 @@ public final class RetainedDatabases implements FlushedRows {
 
   public static final int MAX_FLUSHES = 16;
 
-  /** Leaves an id for each of 64 databases, one more for its flush, and the hidden database. */
+  /**
+   * The most physical ids that may be retained. That leaves an id for each of 64 databases, one
+   * more for its flush, and one for the hidden database.
+   */
   private static final int MAX_IDS = DatabaseMap.IDS - 2 * 64 - 1;
 
-  /** Above this size, all flushes together may have twice the size of the largest. */
+  /**
+   * The lowest size limit for all retained flushes together. Otherwise the limit is twice the size
+   * of the largest flush.
+   */
   private static final long MIN_LIMIT_BYTES = 1L << 30;
 
-  /** Purging takes time, so it begins while clients still have this much room. */
+  /**
+   * Flushed rows are discarded when less disk space than this is left. Purging takes time, so it
+   * must begin while clients still have room.
+   */
   private static final long MIN_ROOM_BYTES = 64 << 20;
 
   private static final int BYTES_PER_ROOM = 8;
@@ -63,7 +72,10 @@ public final class RetainedDatabases implements FlushedRows {
   private volatile long retentionMillis = NOT_SET;
   private volatile boolean isPaused;
 
-  /** The clock at the latest flushes of this run, if their hybrid times were ahead of it. */
+  /**
+   * For recent flushes since the start whose hybrid time was ahead of the clock: the clock's time
+   * at the flush, by hybrid time.
+   */
   private final NavigableMap<Long, Long> flushMillis = new ConcurrentSkipListMap<>();
 
   public RetainedDatabases(
@@ -155,7 +167,9 @@ public final class RetainedDatabases implements FlushedRows {
     return pages.hold(physical, row);
   }
 
-  /** To be called after a read, because the id of discarded rows is used again. */
+  /**
+   * Fails if the rows were discarded. Called after a read, because their id may have been reused.
+   */
   private void requireRetained(Flushed rows) {
     if (!retention().flushed().contains(rows)) {
       throw StoreException.overloaded("the flushed data was discarded meanwhile");

@@ -57,8 +57,8 @@ public final class RowLookup {
   }
 
   /**
-   * The row if it is in memory; {@link StoredRow#ABSENT} if it does not exist; null if the disk
-   * must be read, or the row is unreadable.
+   * Returns the row if it is in memory; {@link StoredRow#ABSENT} if it does not exist; null if the
+   * disk must be read, or the row is unreadable.
    *
    * @param borrows see {@link RowMemory#get(Key, boolean, boolean)}
    */
@@ -86,8 +86,8 @@ public final class RowLookup {
   }
 
   /**
-   * The row, from the disk if need be; {@link StoredRow#UNREADABLE} when it cannot be read. Not for
-   * event loops.
+   * Returns the row, from the disk if necessary; {@link StoredRow#UNREADABLE} when it cannot be
+   * read. Not for event loops.
    */
   Loaded load(Key physical, boolean needsElements) {
     long version = version(physical);
@@ -113,8 +113,8 @@ public final class RowLookup {
   }
 
   /**
-   * Caches a row that was last used so long ago, without counting a read. The contents of a value
-   * that is larger than a session stay on the disk.
+   * Caches a row that was last used {@code idleSeconds} ago, without counting a read. The contents
+   * of a value that is larger than a session stay on the disk.
    */
   public void preload(Key physical, int idleSeconds) {
     int stripe = StripedLocks.stripeOf(physical);
@@ -139,7 +139,10 @@ public final class RowLookup {
     }
   }
 
-  /** As {@link #load}, for background work: the row is not cached, and nothing counts as used. */
+  /**
+   * Reads a row for background work, from the disk if necessary. The row is not cached, and the
+   * read does not count as a use.
+   */
   public Loaded find(Key physical, boolean needsElements) {
     long version = version(physical);
     StoredRow known = needsElements ? memory.peek(physical) : memory.get(physical, false);
@@ -150,12 +153,18 @@ public final class RowLookup {
         version);
   }
 
-  /** Runs background work on a row's version under its lock, which is seldom held for the disk. */
+  /**
+   * Runs background work on a row's version under its lock. The row is read before the lock is
+   * taken, so the lock is rarely held during a disk read.
+   */
   boolean whileLocked(Key physical, Predicate<StoredRow> work) {
     return whileLocked(find(physical, false), work);
   }
 
-  /** The same for a row that was read already; it is read again if it may have changed. */
+  /**
+   * Runs work under the lock of a row that was already read. Rereads the row if it may have
+   * changed.
+   */
   boolean whileLocked(Loaded loaded, Predicate<StoredRow> work) {
     Key physical = loaded.key();
     int stripe = StripedLocks.stripeOf(physical);
@@ -174,8 +183,8 @@ public final class RowLookup {
   }
 
   /**
-   * Reads what the memory is missing of a row. A head names its body, so a read that overlaps the
-   * table's writer notices that, and starts again.
+   * Reads from the table the part of a row that is not in memory. A head names its body, so a read
+   * that overlaps the table's writer detects the change and starts again.
    */
   private StoredRow read(
       Key physical, @Nullable StoredRow inMemory, boolean needsElements, Keeper keeper) {
@@ -205,16 +214,16 @@ public final class RowLookup {
   }
 
   /**
-   * What is still known of a row that may be unreadable: its version, its place in the expiry
-   * index, and its tree or body, so that replacing it leaves no orphans.
+   * Returns what is still known of a row that may be unreadable: its version, its place in the
+   * expiry index, and its tree or body. With that, replacing the row leaves no orphans.
    */
   StoredRow remains(Key physical, StoredRow row) {
     return row.isUnreadable() ? find(physical, false).row() : row;
   }
 
   /**
-   * Caches what was read, unless the row may have changed since, or its database was dropped: its
-   * id will be given to another.
+   * Caches a row that was read, unless it may have changed since. Rows of a dropped database are
+   * not cached, because its id will be reused.
    */
   private void keep(Key physical, StoredRow row, byte @Nullable [] body, long version) {
     int stripe = StripedLocks.stripeOf(physical);

@@ -40,10 +40,13 @@ public final class RowOperations {
 
   private static final int MAX_RACES = 8;
 
-  /** Work on large collections that uses more pages takes too long for an event loop. */
+  /** The most pages that an event loop may use for one operation on large collections. */
   private static final int MAX_PAGES_AT_ONCE = 64;
 
-  /** Enough pages for one element. Reading them before the lock would apply its change twice. */
+  /**
+   * The most pages that are read from the disk under a lock: enough for one element. Reading them
+   * before taking the lock would mean applying the change twice.
+   */
   private static final int MAX_READS_UNDER_LOCK = 12;
 
   private final StripedLocks locks;
@@ -74,7 +77,7 @@ public final class RowOperations {
     this.scanner = scanner;
   }
 
-  /** Whether everything is locked, perhaps for long. */
+  /** Whether all stripes are locked, possibly for a long time. */
   public boolean isHeldExclusively() {
     return locks.isHeldExclusively();
   }
@@ -83,7 +86,7 @@ public final class RowOperations {
    * Reads a row.
    *
    * @param borrows whether the entry may be {@linkplain Entry#isBorrowed borrowed}
-   * @param isRestartable whether using it may throw a {@link PageMiss}
+   * @param isRestartable whether using the entry may throw a {@link PageMiss}
    */
   public @Nullable StoredRow readInMemory(
       Key key, boolean needsElements, boolean borrows, boolean isRestartable) {
@@ -95,7 +98,7 @@ public final class RowOperations {
       DatabaseMap map = databases.current();
       Key physical = key.inDatabase(map.physical(key.database()));
       StoredRow row = lookup.inMemory(physical, needsElements, borrows);
-      // ids of emptied databases are used again: with an old map the result may be another row
+      // ids of flushed databases are reused, so with an old map the result may be another row
       if (map == databases.current()) {
         return isRestartable && row != null && TreePages.needsPages(row)
             ? pages.allowCached(MAX_PAGES_AT_ONCE).limit(physical, row)
@@ -104,12 +107,12 @@ public final class RowOperations {
     }
   }
 
-  /** The row, unless using it may need pages from the disk. */
+  /** Returns the row, or null if using it may need pages from the disk. */
   private static @Nullable StoredRow inMemory(@Nullable StoredRow row) {
     return row == null || TreePages.needsPages(row) ? null : row;
   }
 
-  /** Waits until all changes in progress are visible. */
+  /** Reads a row under its lock, which waits until a change in progress is visible. */
   private @Nullable StoredRow readLocked(Key key, int stripe, boolean needsElements) {
     locks.lock(stripe);
     try {
@@ -181,7 +184,10 @@ public final class RowOperations {
     }
   }
 
-  /** A row without a body cannot keep its contents unless they were read. */
+  /**
+   * Makes a mutation run again with the contents loaded. A row without a body cannot keep contents
+   * that were not read.
+   */
   private static final class ContentsNeeded extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -244,11 +250,11 @@ public final class RowOperations {
     }
   }
 
-  /** Why the disk may be read while a lock is held. */
+  /** What may be read from the disk while a lock is held. */
   private enum Disk {
-    /** Never on an event loop; on other threads for a few pages. */
+    /** Nothing on an event loop; a few pages on other threads. */
     FOR_FEW_PAGES,
-    /** For pages of a large collection that have just been removed from the cache. */
+    /** Pages of a large collection that have just been evicted from the cache. */
     FOR_PAGES,
     FOR_ALL
   }
@@ -307,7 +313,10 @@ public final class RowOperations {
     }
   }
 
-  /** A change outlives borrowed contents, because it may be undone. So it does without them. */
+  /**
+   * Builds a change without the borrowed contents. The change is kept for a possible undo, and
+   * would outlive them.
+   */
   private @Nullable RowChange changeOfHead(Key physical, StoredRow head, Outcome<?> outcome) {
     Entry after = outcome.entry();
     return after == null || after.isTombstone()
@@ -320,8 +329,8 @@ public final class RowOperations {
   }
 
   /**
-   * The present row: the one that was read before if it is still valid, else from memory, else
-   * null.
+   * Returns the current row: the one loaded earlier if it is still valid, or else from memory, or
+   * from the disk if {@code diskUnderLock}. Otherwise null.
    */
   private @Nullable StoredRow rowUnderLock(
       Key physical,
@@ -371,7 +380,10 @@ public final class RowOperations {
     }
   }
 
-  /** Many keys lock all stripes, so as much as possible is done before that. */
+  /**
+   * Runs a transaction, loading its rows before it locks them. A transaction with many keys locks
+   * all stripes, so it must do as little as possible under the locks.
+   */
   public <T extends @Nullable Object> T transactAnywhere(Set<Key> named, StoreTransaction<T> work) {
     List<Key> keys = List.copyOf(named);
     int[] stripes = StripedLocks.stripesOf(keys);
@@ -394,7 +406,9 @@ public final class RowOperations {
     }
   }
 
-  /** Replaces the rows that may have changed since they were loaded; false if one is missing. */
+  /**
+   * Replaces the rows that may have changed since they were loaded; false if one is not in memory.
+   */
   private boolean refresh(
       List<Key> keys, List<Loaded> loaded, Map<Key, StoredRow> base, boolean diskUnderLock) {
     for (int i = 0; i < keys.size(); i++) {

@@ -84,7 +84,10 @@ public final class RowPublisher {
     }
   }
 
-  /** A transaction that builds a session field by field writes its body once. */
+  /**
+   * Appends new bodies to the body log, but only the last of consecutive bodies of a key. So a
+   * transaction that builds a session field by field writes its body once.
+   */
   private void logBodies(List<BatchOperation> operations) {
     Set<Key> replacedNext = new HashSet<>();
     for (int i = operations.size() - 1; i >= 0; i--) {
@@ -117,7 +120,8 @@ public final class RowPublisher {
   }
 
   /**
-   * New writes must not keep fragments of the sessions of some flushed physical databases alive.
+   * Tells the dictionaries which physical databases were flushed, so that new writes do not keep
+   * fragments of the flushed sessions alive.
    */
   void flushed(BitSet ids) {
     bodies.dictionaries().flushed(ids);

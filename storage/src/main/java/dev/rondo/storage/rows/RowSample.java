@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * loops.
  */
 public final class RowSample {
-  /** About how many rows are read. */
+  /** The approximate number of rows in a sample. */
   public static final int ROWS = 1024;
 
   private static final int RUNS = 16;

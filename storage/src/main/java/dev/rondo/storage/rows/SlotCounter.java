@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * From then on scans skip them.
  */
 public final class SlotCounter {
-  /** Slots in a step: some ten milliseconds. */
+  /** The number of slots that one step counts, in tens of milliseconds. */
   private static final int STEP_SLOTS = 1024;
 
   private final SlotCounts slots;
@@ -61,7 +61,7 @@ public final class SlotCounter {
     }
   }
 
-  /** The number of rows with elements in each slot from one to another, which is not included. */
+  /** Counts the rows with elements in each slot from {@code first} to {@code end}, exclusive. */
   private int[] countRows(int id, int first, int end) {
     int[] counted = new int[end - first];
     return scanner.scan(

@@ -57,7 +57,7 @@ public final class SlotDropper {
     return dropIf(physical, entry -> true);
   }
 
-  /** As {@link #drop}, if the row's version meets a condition under its lock. */
+  /** Purges one row if its version meets a condition, which is tested under the row's lock. */
   public boolean dropIf(Key physical, Predicate<Entry> condition) {
     return lookup.whileLocked(
         physical,

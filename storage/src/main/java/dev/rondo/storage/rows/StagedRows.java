@@ -40,7 +40,7 @@ final class StagedRows implements StoreTransaction.Rows {
     /** Rows of a physical database, tombstones included. */
     long rows(int id);
 
-    /** Those of them with elements. */
+    /** Rows of a physical database that have elements, and so are no tombstones. */
     long live(int id);
 
     /** Where large collections are kept. */
@@ -61,7 +61,10 @@ final class StagedRows implements StoreTransaction.Rows {
   private @Nullable BitSet emptied;
   private DatabaseMap map;
 
-  /** So many operations are in the two counts, which few transactions ask for. */
+  /**
+   * How many operations are included in {@code rowsAdded} and {@code liveAdded}. These are updated
+   * on demand, because few transactions need them.
+   */
   private int counted;
 
   private boolean mapChanged;

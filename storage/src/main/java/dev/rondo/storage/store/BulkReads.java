@@ -20,13 +20,13 @@ public interface BulkReads {
    * Whether {@link #scanBodies} finds most data, and reads less from the disk than {@link #peek}
    * would.
    *
-   * @param share of this store's rows that are wanted, up to 1
+   * @param share the fraction of this store's rows that are wanted, up to 1
    */
   boolean isBodyScanCheaper(double share);
 
   /**
-   * Passes on rows of some slots in the order of the body log. It misses the rows without a body
-   * there, and may miss any other.
+   * Passes on rows of some slots in the order of the body log. It omits the rows without a body
+   * there, and may omit any other row.
    *
    * @param cursor {@link ScanChunk#END} for the beginning, or the result of the previous call
    * @param maxBytes about how much is read

@@ -5,7 +5,7 @@ import java.time.Duration;
 /** Controls the dictionary compression of a store. No method waits. */
 public interface Compression {
   /**
-   * What operators see of it.
+   * The statistics of compression.
    *
    * @param ratio the plain size of the values in the body log over their stored size
    * @param savedBytes the difference of these sizes, rounded

@@ -19,7 +19,7 @@ public interface Draft extends AutoCloseable {
    */
   TreeElements store(TreeElements elements);
 
-  /** Forces the last state to the disk. */
+  /** Fsyncs the last state. */
   void seal();
 
   /** Deletes the pages, unless a row has them now. */

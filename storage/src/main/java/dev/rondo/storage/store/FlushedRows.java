@@ -23,7 +23,9 @@ public interface FlushedRows {
   /** When the retention of a flush ends by the store's clock, since 1970; 0 if there is none. */
   long expiresMillis(long flushTime);
 
-  /** Whether that time has passed. While expiry is paused, nothing that is retained expires. */
+  /**
+   * Whether the retention of a flush has ended. While expiry is paused, nothing retained expires.
+   */
   boolean hasExpired(long flushTime);
 
   /** Whether the rows of a flush would be retained now: that is enabled, and the disk has room. */
@@ -36,8 +38,9 @@ public interface FlushedRows {
   long bytes(Retention.Flushed rows);
 
   /**
-   * As {@link Store#scanSlots}, from a cursor on. The keys have the physical id as their database.
-   * Waits for the disk: call it through {@link Store#execute}.
+   * Reads a chunk of flushed rows from a cursor on, as {@link Store#scanSlots} does for live rows.
+   * The keys have the physical id as their database. Waits for the disk: call it through {@link
+   * Store#execute}.
    *
    * @throws dev.rondo.storage.StoreException OVERLOADED if some of the rows were discarded
    */

@@ -4,7 +4,7 @@ import dev.rondo.storage.key.Key;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write that another node misses.
+ * A write that another node is missing.
  *
  * @param sequence its position in the log of hints for that node, higher than those of all earlier
  *     ones; never 0

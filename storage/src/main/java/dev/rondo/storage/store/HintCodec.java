@@ -47,12 +47,12 @@ public final class HintCodec {
     return into.array();
   }
 
-  /** The node in a row's key. */
+  /** The target node in a hint's row key. */
   public static long target(byte[] rowKey) {
     return checked(rowKey).getLong();
   }
 
-  /** The place in the log in a row's key. */
+  /** The sequence number in a hint's row key. */
   public static long sequence(byte[] rowKey) {
     return checked(rowKey).getLong(Long.BYTES);
   }

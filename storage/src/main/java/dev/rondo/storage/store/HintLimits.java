@@ -4,7 +4,7 @@ package dev.rondo.storage.store;
  * The bounds of the log of hints for one target.
  *
  * @param maxHints the most hints
- * @param maxBytes the most bytes of them
+ * @param maxBytes the most bytes of hints
  */
 public record HintLimits(long maxHints, long maxBytes) {
   /** Five million hints, one gigabyte. */

@@ -8,14 +8,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the writes that other nodes miss until they are delivered: the disk side of hinted handoff
- * (Dynamo paper, section 4.6). There is a log of hints for each node, the target, in the order in
- * which they were added. To deliver them, read from the beginning, send, and remove what has
- * arrived.
+ * Stores the writes that other nodes are missing, until they are delivered: the disk side of hinted
+ * handoff (Dynamo paper, section 4.6). There is a log of hints for each node, the target, in the
+ * order in which they were added. To deliver them, read from the beginning, send, and remove what
+ * has arrived.
  *
  * <p>A log has a limit of hints and of bytes. Beyond it a hint is dropped, and the target is
  * flagged as overflown: then delivering its hints is not enough, and anti-entropy has to find what
- * else it misses. The flag stays until {@link #repaired}, also after restarts.
+ * else it is missing. The flag stays until {@link #repaired}, also after restarts.
  *
  * <p>All methods may be called on any thread, also on event loops; none waits for the disk. Changes
  * become durable with the store's next {@link dev.rondo.storage.store.Store#commit}, together with
@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 public interface HintStore {
   /**
-   * Adds a hint: the target misses a write of a key. To be called after the write was applied here.
+   * Adds a hint: the target is missing a write of a key. To be called after the write was applied
+   * here.
    *
    * <p>A hint without a row also covers later writes of the same key until {@link #next} returns
    * it: then nothing is added, if the store still remembers it.
@@ -72,7 +73,7 @@ public interface HintStore {
   /** How many hints there are for a target, those added and not committed yet included. */
   long count(long target);
 
-  /** How many bytes they have, about. */
+  /** The approximate size of a target's hints in bytes. */
   long bytes(long target);
 
   /** The targets for which there are hints. */
@@ -91,8 +92,8 @@ public interface HintStore {
   long dropped(long target);
 
   /**
-   * The target has everything that it missed, without hints: removes the overflow flag, unless more
-   * hints were dropped meanwhile.
+   * Records that repair has given a target everything that it missed. Removes the overflow flag,
+   * unless more hints were dropped meanwhile.
    *
    * @param droppedBefore the value of {@link #dropped} when the repair began
    */

@@ -13,10 +13,10 @@ import java.util.List;
 public interface MerkleStore {
   /**
    * Returns the leaves of some slots, each slot as it is at one moment during the call, with all
-   * changes from before the call. Leaves of other slots are in memory; those that are not known yet
-   * are computed from the rows. Completes as the operations of a {@link Store} do.
+   * changes from before the call. Known leaves are in memory; the others are computed from the
+   * rows. Completes as the operations of a {@link Store} do.
    *
-   * @param lastSlot included
+   * @param lastSlot inclusive
    */
   void leaves(int firstSlot, int lastSlot, Completion<List<SlotLeaves>> done);
 
@@ -37,10 +37,10 @@ public interface MerkleStore {
   long settledUpTo(int slot);
 
   /**
-   * Whether scans return all rows of some slots, as far as is known. They skip rows in damaged
+   * Whether scans return all rows of some slots, as far as is known. They skip rows in corrupt
    * parts of the disk, so a missing row may exist.
    *
-   * @param lastSlot included
+   * @param lastSlot inclusive
    */
   boolean isWhole(int firstSlot, int lastSlot);
 

@@ -36,7 +36,7 @@ public interface Mutation<T extends @Nullable Object> {
   }
 
   /**
-   * Decides.
+   * Computes the outcome from the stored entry.
    *
    * @param stored the stored entry, also an expired one or a tombstone; null when there is none
    */
@@ -74,7 +74,7 @@ public interface Mutation<T extends @Nullable Object> {
     return true;
   }
 
-  /** Whether it waits for {@link Store#pauseMillis}. Later changes may overtake it then. */
+  /** Whether the mutation may be delayed by {@link Store#pauseMillis}, and so be overtaken. */
   default boolean mayPause() {
     return false;
   }

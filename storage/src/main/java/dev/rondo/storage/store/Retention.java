@@ -33,10 +33,11 @@ public record Retention(List<Flushed> flushed, List<Coverage> coverage) {
   public record Flushed(long time, int database, int id) {}
 
   /**
-   * All rows that flushes have removed from a database at a hybrid time or later are retained. This
-   * distinguishes a flush that found no rows from one whose rows were discarded.
+   * Says that all rows that flushes have removed from a database at the hybrid time {@code since}
+   * or later are retained. This distinguishes a flush that found no rows from one whose rows were
+   * discarded.
    *
-   * @param epoch of the ring at all these flushes; 0 on a single node
+   * @param epoch the ring's epoch at all these flushes; 0 on a single node
    */
   public record Coverage(int database, long since, long epoch) {}
 
@@ -71,7 +72,7 @@ public record Retention(List<Flushed> flushed, List<Coverage> coverage) {
     return coverage.stream().filter(each -> each.database() == database).findAny().orElse(null);
   }
 
-  /** After a flush whose rows are retained, if it has any. */
+  /** Returns the retention after a flush whose rows, if it has any, are retained. */
   public Retention covering(int database, long time, long epoch) {
     return covers(database, time, epoch)
         ? this
@@ -79,7 +80,7 @@ public record Retention(List<Flushed> flushed, List<Coverage> coverage) {
             flushed, and(uncovering(database).coverage, new Coverage(database, time, epoch)));
   }
 
-  /** After a flush whose rows are not retained. */
+  /** Returns the retention after a flush whose rows are not retained. */
   public Retention uncovering(int database) {
     return new Retention(
         flushed, coverage.stream().filter(each -> each.database() != database).toList());
@@ -93,7 +94,9 @@ public record Retention(List<Flushed> flushed, List<Coverage> coverage) {
     return Stream.concat(items.stream(), Stream.of(last)).toList();
   }
 
-  /** Without some rows. The coverage of their databases begins after them. */
+  /**
+   * Returns the retention without some flushed rows. Their databases' coverage begins after them.
+   */
   public Retention without(Predicate<Flushed> isDiscarded) {
     List<Coverage> later = new ArrayList<>();
     for (Coverage covered : coverage) {
@@ -107,7 +110,10 @@ public record Retention(List<Flushed> flushed, List<Coverage> coverage) {
     return new Retention(flushed.stream().filter(isDiscarded.negate()).toList(), later);
   }
 
-  /** Flushed rows follow their database, which has the writes that came after the flush. */
+  /**
+   * Returns the retention after SWAPDB. Flushed rows follow their database, which has the writes
+   * that came after the flush.
+   */
   public Retention swap(int one, int other) {
     IntUnaryOperator swapped =
         database -> database == one ? other : database == other ? one : database;

@@ -30,7 +30,7 @@ public interface Store extends MerkleStore, AutoCloseable {
   /** How many keys a {@link #prefetch} needs for its full effect. */
   int PREFETCHED_KEYS = 16;
 
-  /** Work on more keys at once takes too long for an event loop. */
+  /** The most keys of a transaction that runs on an event loop; more would take too long. */
   int MAX_KEYS_ON_LOOP = 1024;
 
   /**
@@ -98,8 +98,9 @@ public interface Store extends MerkleStore, AutoCloseable {
   void scan(int database, long cursor, int maxRows, Completion<ScanChunk> done);
 
   /**
-   * As {@link #scan}, over all databases and some slots, to compare or move them. Keys have the
-   * number of their database; rows of flushed databases are skipped. Does not change the cache.
+   * Reads a chunk of rows of all databases in a range of slots, to compare or move them. The
+   * guarantees are those of {@link #scan}. Keys have the number of their database; rows of flushed
+   * databases are skipped. Does not change the cache.
    *
    * @param firstSlot the first slot, 0 to 16383
    * @param lastSlot the last slot, included
@@ -153,7 +154,7 @@ public interface Store extends MerkleStore, AutoCloseable {
    */
   long size(int database);
 
-  /** How many of those have an expiry. */
+  /** How many of the rows that {@link #size} counts have a TTL. */
   long sizeWithExpiry(int database);
 
   /** The number of tombstones in a database. */
@@ -212,14 +213,14 @@ public interface Store extends MerkleStore, AutoCloseable {
 
   /**
    * Whether committed writes may be missing: a file was lost, the log is shorter than it was, or
-   * the machine may have lost power before the log was forced. A killed process loses nothing.
+   * the machine may have lost power before the log was fsynced. A killed process loses nothing.
    * Decided when the store opens, and true over restarts until {@link #setRecovered}.
    */
   boolean mayHaveLostWrites();
 
   /**
-   * Forces all applied changes to disk, and then ends {@link #mayHaveLostWrites}. Waits for the
-   * disk: call it through {@link #execute}.
+   * Fsyncs all applied changes, and then ends {@link #mayHaveLostWrites}. Waits for the disk: call
+   * it through {@link #execute}.
    *
    * @throws StoreException when the disk fails; the store then still may have lost writes
    */
@@ -269,12 +270,12 @@ public interface Store extends MerkleStore, AutoCloseable {
    */
   default void upgradeFormat() {}
 
-  /** As {@link StoreStatistics#writable}; never waits. */
+  /** The value of {@link StoreStatistics#writable}; never waits. */
   default boolean isWritable() {
     return statistics().writable();
   }
 
-  /** Statistics for INFO and metrics; cheap enough to call once a second. */
+  /** Statistics for INFO and metrics; cheap enough to call once per second. */
   StoreStatistics statistics();
 
   /** Commits, stops background work, closes the files. */

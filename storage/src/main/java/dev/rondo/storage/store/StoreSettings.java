@@ -39,7 +39,7 @@ public record StoreSettings(
     }
   }
 
-  /** Without lent memory, and with the default bounds of hints. */
+  /** Settings without lent memory, and with the default limits of hints. */
   public StoreSettings(
       Path directory,
       int databases,
@@ -65,8 +65,8 @@ public record StoreSettings(
     /** Before each reply. */
     ALWAYS,
     /**
-     * Once a second: a crash of the machine loses at most about that much, a crash of the process
-     * nothing.
+     * Once per second. A crash of the machine loses at most about a second of writes; a crash of
+     * the process loses nothing.
      */
     EVERYSEC,
     /** When the operating system decides. A crash of the process loses nothing. */

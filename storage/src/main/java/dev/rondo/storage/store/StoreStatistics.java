@@ -17,7 +17,7 @@ package dev.rondo.storage.store;
  * @param commits batches written, since start
  * @param committedRows row changes written, since start
  * @param pendingRows row changes applied and not yet committed
- * @param stalledCommits commits that left the event loop because RocksDB asked for a pause
+ * @param stalledCommits changes that had to wait for the disk or a checkpoint, since start
  * @param lastSyncMillis when the log was last fsynced, milliseconds since 1970, 0 for never
  * @param writable false after the disk failed, and while it is too full or hangs
  */

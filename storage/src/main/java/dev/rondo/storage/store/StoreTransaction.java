@@ -80,8 +80,8 @@ public interface StoreTransaction<T extends @Nullable Object> {
     @Nullable Entry read(Key key);
 
     /**
-     * As {@link #read}, for a row that this transaction does not change. The entry can be used
-     * after the transaction, until it is closed.
+     * Reads a row that this transaction does not change. The entry can be used after the
+     * transaction, until it is closed.
      */
     Held hold(Key key);
 
@@ -111,7 +111,8 @@ public interface StoreTransaction<T extends @Nullable Object> {
     void flush(int database, long upTo);
 
     /**
-     * As {@link #flush(int, long)}, and retains the rows as {@link FlushedRows}.
+     * Empties a database as {@link #flush(int, long)} does, and retains the rows as {@link
+     * FlushedRows}.
      *
      * @param time the hybrid time of the flush
      * @param epoch see {@link Retention.Coverage}
@@ -121,7 +122,10 @@ public interface StoreTransaction<T extends @Nullable Object> {
     /** Sets a database's {@link Store#flushedUpTo} back to 0; only in an exclusive transaction. */
     void forgetFlush(int database);
 
-    /** As {@link #flush(int, long)}, but only stores the event: the caller deletes the rows. */
+    /**
+     * Stores the event up to which a database is flushed, without emptying it: the caller deletes
+     * the rows. Only in an exclusive transaction.
+     */
     void noteFlush(int database, long upTo);
 
     /** Exchanges two databases; only in an exclusive transaction. */
