@@ -12,12 +12,12 @@ import java.util.function.BiPredicate;
  */
 public final class Batcher<T> {
   /**
-   * The most that a batch holds. An item that exceeds them has a batch of its own.
+   * The limits of a batch. An item that exceeds them has a batch of its own.
    *
    * @param inFlight how many batches may be taken and not {@linkplain #ended ended}
    */
   public record Limits(int count, long bytes, long inFlight) {
-    /** For an owner that does not wait for replies, and so need not report them. */
+    /** Limits without a bound on batches in flight, so the owner need not call {@link #ended}. */
     public Limits(int count, long bytes) {
       this(count, bytes, Long.MAX_VALUE);
     }
@@ -83,7 +83,7 @@ public final class Batcher<T> {
     return batch.items;
   }
 
-  /** A batch that was taken has been answered, or has failed. */
+  /** Records that a batch that was taken has been answered, or has failed. */
   public void ended() {
     inFlight--;
   }

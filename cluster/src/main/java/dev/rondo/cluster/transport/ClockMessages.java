@@ -16,7 +16,7 @@ public interface ClockMessages {
    *
    * @param machineMillis the time of the machine's wall clock
    * @param clockMillis the time that the node uses
-   * @param agreed whether the nodes agreed on that
+   * @param agreed whether the nodes agreed on that time
    * @param hybridTime later than every write that the node knows of; 0 unless agreed
    */
   record ClockReply(long id, long machineMillis, long clockMillis, boolean agreed, long hybridTime)
@@ -33,7 +33,7 @@ public interface ClockMessages {
             in ->
                 new ClockReply(in.varint(), in.millis(), in.millis(), in.flag(), in.hybridTime()));
 
-    /** In the year 2248. */
+    /** The latest time that a reply can contain, in the year 2248. */
     static final long MAX_MILLIS = (1L << 43) - 1;
 
     /** The nearest time that a reply can contain. */

@@ -20,7 +20,7 @@ public record Contact(@Nullable NodeId node, String refusal) {
     return new Contact(self, why);
   }
 
-  /** Whether it is a {@link #twin}. */
+  /** Whether another process with this node's id has answered; see {@link #twin}. */
   public boolean isTwin() {
     return node != null && !refusal.isEmpty();
   }

@@ -19,7 +19,7 @@ public final class Declarations<M, I extends FieldReader> {
   private final Object[] byNumber = new Object[records.length];
 
   /**
-   * @throws IllegalStateException if a record has no number, or that of another
+   * @throws IllegalStateException if a record has no number, or shares its number with another
    */
   public Declarations(Class<M> messages) {
     for (Class<?> record : recordsOf(messages)) {

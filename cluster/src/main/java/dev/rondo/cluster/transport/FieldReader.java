@@ -94,7 +94,7 @@ public class FieldReader {
     return raw(remaining());
   }
 
-  /** Passes over bytes with a length prefix, and returns a cursor for them. */
+  /** Skips bytes with a length prefix, and returns a cursor for them. */
   public ByteCursor skipBytes() {
     int length = varint(Integer.MAX_VALUE);
     require(length);
@@ -110,12 +110,12 @@ public class FieldReader {
     return new String(bytes, at - length, length, StandardCharsets.UTF_8);
   }
 
-  /** Reads a count, as {@link #count} does, and so many items. */
+  /** Reads a count, as {@link #count} does, and then that number of items. */
   public <T> List<T> list(int minBytesEach, long max, Supplier<T> item) {
     return items(count(minBytesEach, max), item);
   }
 
-  /** As {@link #list}, with a count of two bytes. */
+  /** Reads a count of two bytes, and then that number of items. */
   public <T> List<T> shortList(int minBytesEach, Supplier<T> item) {
     int size = u16();
     require(size * minBytesEach);

@@ -11,10 +11,10 @@ import java.util.function.Consumer;
 
 /** Writes the fields that {@link FieldReader} reads. */
 public final class FieldWriter {
-  /** For the short fields at the beginning, and for those that follow a long value. */
+  /** Spare room for the short fields at the beginning, and for those that follow a long value. */
   private static final int ROOM_BYTES = 48;
 
-  /** A longer array grows by half, to waste less. */
+  /** The array doubles up to this size. Beyond it, it grows by half, to waste less. */
   private static final int DOUBLED_BYTES = 64 << 10;
 
   private static final List<byte[]> NO_TAIL = List.of(new byte[0]);
@@ -27,7 +27,7 @@ public final class FieldWriter {
     this(ROOM_BYTES);
   }
 
-  /** A writer that copies nothing if just so many bytes are written. */
+  /** A writer that copies nothing if exactly {@code expectedBytes} are written. */
   public FieldWriter(int expectedBytes) {
     this.out = new byte[expectedBytes];
   }
@@ -92,7 +92,7 @@ public final class FieldWriter {
     return raw(value, value.length);
   }
 
-  /** The first {@code length} bytes. */
+  /** Writes the first {@code length} bytes, without a length prefix. */
   public FieldWriter raw(byte[] value, int length) {
     ensure(length);
     System.arraycopy(value, 0, out, size, length);
@@ -100,12 +100,12 @@ public final class FieldWriter {
     return this;
   }
 
-  /** A length and a text in UTF-8. */
+  /** Writes a text in UTF-8, with a length prefix. */
   public FieldWriter text(String value) {
     return bytes(value.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** A count, and each item. */
+  /** Writes a count, and then each item. */
   public <T> FieldWriter list(List<T> items, Consumer<T> item) {
     varint(items.size());
     items.forEach(item);
@@ -121,7 +121,10 @@ public final class FieldWriter {
     return list(commands, this::arguments);
   }
 
-  /** They usually end a request, so the array gets just the length that they need. */
+  /**
+   * Writes a command's arguments. They usually end a request, so the array grows to exactly the
+   * length that they need.
+   */
   public FieldWriter arguments(byte[][] arguments) {
     int end = Math.addExact(size, lengthOf(arguments));
     if (end > out.length) {
@@ -142,7 +145,7 @@ public final class FieldWriter {
     return length;
   }
 
-  /** A count, and the actor and the counter of each. */
+  /** Writes a vector clock: a count, and then each actor with its counter. */
   public FieldWriter clock(VectorClock clock) {
     varint(clock.size());
     for (int i = 0; i < clock.size(); i++) {
@@ -151,7 +154,7 @@ public final class FieldWriter {
     return this;
   }
 
-  /** A database, and bytes. */
+  /** Writes a key: its database, and its bytes with a length prefix. */
   public FieldWriter key(Key key) {
     return u8(key.database()).bytes(key.bytes());
   }
@@ -161,7 +164,7 @@ public final class FieldWriter {
     return varint(constant.ordinal());
   }
 
-  /** A key that ends the head of a {@link Frame}, so it needs no length. */
+  /** Writes a key that ends the head of a {@link Frame}, and so needs no length. */
   FieldWriter lastKey(Key key) {
     out = Arrays.copyOf(out, size + 1 + key.bytes().length); // so that done() need not copy
     return u8(key.database()).raw(key.bytes());

@@ -64,10 +64,10 @@ public interface FlushMessages {
   /**
    * What a node knows of flushes.
    *
-   * @param isHolding whether it may still apply one at a coordinator's request
+   * @param isHolding whether it may still apply a flush at a coordinator's request
    * @param openSince the hybrid time from which on it may lack a flush; 0 if it lacks none
    * @param hybridTime later than every version that it has made
-   * @param flushTimes that of each database; 0 for none
+   * @param flushTimes the flush time of each database; 0 for none
    */
   record FlushState(
       long id, boolean isHolding, long openSince, long hybridTime, List<Long> flushTimes)

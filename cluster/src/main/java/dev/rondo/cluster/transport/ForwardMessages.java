@@ -48,7 +48,7 @@ public interface ForwardMessages {
       return new ForwardBatch(id, millis, timeoutMillis, commands);
     }
 
-    /** The same batch without the part of its timeout that it has spent in transit. */
+    /** Returns this batch with its timeout reduced by the time that it has spent in transit. */
     public ForwardBatch lateBy(int millis) {
       return new ForwardBatch(id, sentMillis, timeoutMillis - millis, commands);
     }
@@ -128,7 +128,7 @@ public interface ForwardMessages {
             (m, out) -> out.varint(m.id).constant(m.status).tail(m.reply),
             in -> new ForwardReply(in.varint(), in.status(), in.tail()));
 
-    /** Longer reasons are cut; they are only for logs and error texts. */
+    /** Reasons are truncated to this length; they are only for logs and error texts. */
     private static final int MAX_REASON_CHARACTERS = 1_000;
 
     /** The reply to a command that was not run, or failed. */

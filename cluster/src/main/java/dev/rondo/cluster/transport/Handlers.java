@@ -25,7 +25,9 @@ public final class Handlers<M, C, R> {
     this.messages = messages;
   }
 
-  /** Sets the handler of a record, or that of an interface's records which have none yet. */
+  /**
+   * Sets the handler of a record. For an interface, sets it for all its records that have none yet.
+   */
   public <T extends M> Handlers<M, C, R> on(Class<T> type, Handler<T, C, R> handler) {
     if (byRecord.containsKey(type)) {
       throw new IllegalStateException("two handlers for " + type);
@@ -39,7 +41,7 @@ public final class Handlers<M, C, R> {
   }
 
   /**
-   * Ends the filling.
+   * Ends the registration of handlers.
    *
    * @throws IllegalStateException if a message has no handler
    */

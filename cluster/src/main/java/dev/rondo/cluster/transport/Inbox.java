@@ -20,20 +20,22 @@ public interface Inbox {
   /** Receives a message; each part of a request must be answered exactly once. */
   void receive(NodeId from, Message message, ReplyTo replyTo);
 
-  /** A connection that this node opened to another is broken; that process may have ended. */
+  /**
+   * Called when a connection that this node opened has broken; the other process may have ended.
+   */
   void disconnected(NodeId node, NodeAddress address);
 
   /**
-   * A request that the transport had accepted was not sent, because its connection could not be
-   * made. There will be no reply.
+   * Called when a request that the transport had accepted was not sent, because its connection
+   * could not be made. There will be no reply.
    *
    * @param id the request's id
    */
   default void unsent(long id) {}
 
   /**
-   * This node has closed a connection to another, which is no sign of a failure. The requests on it
-   * will get no reply.
+   * Called when this node has closed a connection to another, which is no sign of a failure. The
+   * requests on it will get no reply.
    *
    * @param lastId the highest id of a request on that connection
    */

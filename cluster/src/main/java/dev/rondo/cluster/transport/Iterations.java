@@ -3,17 +3,19 @@ package dev.rondo.cluster.transport;
 import java.time.Duration;
 
 /**
- * The iterations of a node's event loops. In each, a loop reads its sockets and runs what they have
- * brought. Then it commits all changes at once, and sends what depends on them. After many bytes it
- * does that earlier, too. Thread-safe.
+ * The iterations of a node's event loops. In each, a loop reads its sockets and runs the requests
+ * that have arrived. Then it commits all changes at once, and sends what depends on them. After
+ * many bytes it also commits before the end of the iteration. Thread-safe.
  */
 public interface Iterations {
-  /** The number of no event loop. */
+  /** The loop number of a thread that is no event loop. */
   int NO_LOOP = -1;
 
-  /** What leaves the node when the changes of an iteration are committed. Called on its loop. */
+  /**
+   * Output that leaves the node once the changes of an iteration are committed. Called on its loop.
+   */
   interface Departure {
-    /** The commit begins, and does not include later changes. */
+    /** Called when the commit begins; it does not include later changes. */
     default void seal() {}
 
     /** Whether it depends on the changes; if not, it may leave before they are committed. */
@@ -24,7 +26,7 @@ public interface Iterations {
     /** The changes are committed. */
     void leave();
 
-    /** The commit has failed, so the changes may be undone. */
+    /** Called when the commit has failed, so the changes may be undone. */
     void drop();
   }
 
@@ -34,13 +36,13 @@ public interface Iterations {
   /** The number of the calling thread's event loop, or {@link #NO_LOOP}. */
   int currentLoop();
 
-  /** Runs a task on an event loop; all tasks of one thread on the same one. */
+  /** Runs a task on an event loop. All tasks of one calling thread run on the same loop. */
   void execute(Runnable task);
 
   /** Runs a task on this event loop after some time. */
   void later(Duration delay, Runnable task);
 
-  /** Adds to the present iteration; on an event loop. */
+  /** Adds a departure to the current iteration; must be called on an event loop. */
   void atEnd(Departure departure);
 
   /** Runs a task that needs no commit when the present iteration ends; on an event loop. */

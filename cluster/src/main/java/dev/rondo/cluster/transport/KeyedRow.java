@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
 public record KeyedRow(Key key, byte[] bytes) {
   private static final int HEAD_BYTES = 1 + 4 + 4;
 
-  /** How much it takes in a message. */
+  /** The encoded size in bytes. */
   public long size() {
     return (long) HEAD_BYTES + key.bytes().length + bytes.length;
   }
@@ -25,9 +25,9 @@ public record KeyedRow(Key key, byte[] bytes) {
   }
 
   /**
-   * Reads the next one.
+   * Reads the next key and row.
    *
-   * @throws BufferUnderflowException when it is cut short
+   * @throws BufferUnderflowException when it is truncated
    */
   public static KeyedRow read(ByteBuffer in) {
     int database = Byte.toUnsignedInt(in.get());

@@ -11,7 +11,7 @@ package dev.rondo.cluster.transport;
 public final class Lateness {
   private static final long WINDOW_MILLIS = 60_000;
 
-  /** Two clocks drift apart by at most one part in so many. */
+  /** Two clocks drift apart by at most one part in this number. */
   private static final long DRIFT = 5_000;
 
   /** Messages that waited for a paused receiver are read within this time. */
@@ -41,7 +41,10 @@ public final class Lateness {
     return difference - Math.min(leastNow, leastBefore);
   }
 
-  /** False for the first messages: all of them may have waited, and none shows the usual time. */
+  /**
+   * Whether the usual transit time is known. It is not for the first messages, because all of them
+   * may have been delayed.
+   */
   public boolean isKnown(long nowMillis) {
     return leastBefore != Long.MAX_VALUE || nowMillis - windowStartMillis >= BURST_MILLIS;
   }

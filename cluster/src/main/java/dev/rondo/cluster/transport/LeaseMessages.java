@@ -14,11 +14,11 @@ public interface LeaseMessages {
    * Requests and renews leases of slots. It names all slots that the sender has or wants: a lease
    * that it does not name is returned.
    *
-   * @param incarnation of the sender
-   * @param number of the leases; a hybrid time, higher than in all earlier requests
+   * @param incarnation the sender's incarnation
+   * @param number the number of the leases: a hybrid time, higher than in all earlier requests
    * @param heard the number of the latest request whose reply the sender received; 0 for none
    * @param slots as {@code dev.rondo.cluster.lease.SlotRuns} writes them
-   * @param terms those of the leases that it holds
+   * @param terms the terms of the leases that the sender holds
    */
   record LeaseRequest(
       long id, long incarnation, long number, long heard, byte[] slots, byte[] terms)
@@ -53,7 +53,7 @@ public interface LeaseMessages {
    *     not higher than this
    * @param changed differs from that of the previous reply if another node may have written to a
    *     slot of the receiver since
-   * @param slots those whose leases the sender grants
+   * @param slots the slots whose leases the sender grants
    */
   record LeaseReply(long id, long after, long changed, byte[] slots) implements Reply {
     static final Kind<LeaseReply, MessageReader> KIND =
@@ -104,7 +104,7 @@ public interface LeaseMessages {
   /**
    * The reply to {@link AskOpenWrites}.
    *
-   * @param slots those in which that may happen
+   * @param slots the slots in which a write of an earlier term may still arrive
    */
   record OpenWrites(long id, byte[] slots) implements Reply {
     static final Kind<OpenWrites, MessageReader> KIND =

@@ -50,7 +50,7 @@ public sealed interface Message
           RegionMessages.CompareSlots {
     long id();
 
-    /** How many commands or records it carries; at least one. */
+    /** How many commands or records the request carries; at least one. */
     default int parts() {
       return 1;
     }
@@ -59,15 +59,15 @@ public sealed interface Message
   /** A request that is refused if it arrives after its sender has stopped waiting. */
   sealed interface Timed extends Request permits ForwardMessages.ForwardBatch, RelayMessages.Relay {
     /**
-     * When it was sent, on a monotonic clock of the sender with any origin; the receiver translates
-     * it to its own clock.
+     * When the request was sent, on a monotonic clock of the sender with any origin; the receiver
+     * translates it to its own clock.
      */
     long sentMillis();
 
     /** How long the sender waits for the reply. */
     int timeoutMillis();
 
-    /** The same message with another {@code sentMillis}. */
+    /** Returns a copy of this message with another {@code sentMillis}. */
     Timed sentAt(long millis);
   }
 
@@ -124,9 +124,9 @@ public sealed interface Message
   enum ReadKind {
     /** The entry with its contents. */
     FULL,
-    /** Its version alone: type, clock, expiry. */
+    /** Only the entry's version: type, clock, expiry. */
     VERSION,
-    /** As FULL, but an offer if the entry is large. */
+    /** The entry with its contents, or an offer if the entry is large. */
     FULL_OR_OFFER
   }
 
@@ -142,15 +142,15 @@ public sealed interface Message
     NOT_READY,
     /** The receiver failed; a write may have been applied. */
     FAILED,
-    /** The receiver cannot use the delta because it misses earlier writes; nothing was done. */
+    /** The receiver cannot use the delta because it is missing earlier writes; nothing was done. */
     NEEDS_ENTRY,
     /** The receiver cannot read its row of the key. */
     UNREADABLE,
     /** The receiver has granted the slot's lease to another node since; nothing was done. */
     SUPERSEDED,
-    /** Not used; it keeps its number. */
+    /** Unused; kept so that later constants keep their numbers. */
     OK_LEASED,
-    /** Not used; it keeps its number. */
+    /** Unused; kept so that later constants keep their numbers. */
     OK_LEASEHOLDER,
     /** The reply to a forwarded read does not fit one message; nothing was done. */
     TOO_LONG,

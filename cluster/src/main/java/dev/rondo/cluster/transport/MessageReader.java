@@ -11,7 +11,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Adds the tail of a {@link Frame}, and the fields that several {@link Message}s have. */
+/**
+ * Reads the fields of a {@link Message}: adds the tail of a {@link Frame}, and the fields that
+ * several messages have.
+ */
 final class MessageReader extends FieldReader {
   private static final Status[] STATUSES = Status.values();
   private static final ReadKind[] READ_KINDS = ReadKind.values();
@@ -59,7 +62,7 @@ final class MessageReader extends FieldReader {
     return new NodeId(varint());
   }
 
-  /** A number that can be raised without an overflow. */
+  /** Reads a number that is small enough to be incremented without an overflow. */
   long counter() {
     return checked(varint(), 1L << 62);
   }
@@ -74,12 +77,12 @@ final class MessageReader extends FieldReader {
     return time;
   }
 
-  /** A key is the rest of the head. */
+  /** Reads a key, which takes the rest of the head. */
   Key key() {
     return new Key(u8(), rest());
   }
 
-  /** Reads a count of at least one, and so many items. */
+  /** Reads a count of at least one, and then that number of items. */
   <T> List<T> list(Supplier<T> item) {
     int count = below(remaining());
     if (count == 0) {
@@ -93,7 +96,7 @@ final class MessageReader extends FieldReader {
     return take(tail.remaining());
   }
 
-  /** Reads a length, and takes so many bytes of the tail. */
+  /** Reads a length, and takes that number of bytes from the tail. */
   byte[] part() {
     return take(below(tail.remaining() + 1L));
   }

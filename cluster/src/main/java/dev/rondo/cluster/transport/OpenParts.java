@@ -12,7 +12,7 @@ public final class OpenParts {
     this.open = new AtomicInteger(request.parts());
   }
 
-  /** Ends up to so many parts, and returns how many of these were open. */
+  /** Ends at most {@code parts} parts, and returns how many of them were still open. */
   public int end(int parts) {
     return Math.min(parts, open.getAndAccumulate(parts, (left, less) -> Math.max(0, left - less)));
   }

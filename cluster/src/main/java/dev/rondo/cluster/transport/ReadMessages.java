@@ -48,7 +48,7 @@ public interface ReadMessages {
   }
 
   /**
-   * Asks a replica for what the sender's copy misses.
+   * Asks a replica for what the sender's copy is missing.
    *
    * @param epoch the sender's ring
    * @param version of the sender's copy, as {@link
@@ -140,7 +140,7 @@ public interface ReadMessages {
             (m, out) -> out.varint(m.id).varint(m.snapshot).lastKey(m.key).tail(m.ranges),
             in -> new ReadRanges(in.varint(), in.varint(), in.key(), in.tail()));
 
-    /** The number of no snapshot. */
+    /** The snapshot number that asks for a new snapshot; no snapshot has it. */
     public static final long OPEN = 0;
   }
 

@@ -109,7 +109,7 @@ public interface RegionMessages {
                     in.list(2, Progress.MAX_REGIONS, () -> new Lag(in.integer(), in.counter()))));
   }
 
-  /** A node has all writes of a region that are older than this. */
+  /** Says that a node has all writes of a region that are older than {@code millis}. */
   record Lag(int region, long millis) {}
 
   /** Asks a member for its {@link Report}. */
@@ -200,7 +200,7 @@ public interface RegionMessages {
   /**
    * What a member knows of the sender of a {@link Doubt}.
    *
-   * @param quietMillis for so long the member has confirmed no write of the sender in that scope
+   * @param quietMillis for how long the member has confirmed no write of the sender in that scope
    * @param lagMillis the member's region has the sender's older writes; negative if unknown
    * @param completeStream the number of a stream whose gap the region has closed; 0 for none
    */

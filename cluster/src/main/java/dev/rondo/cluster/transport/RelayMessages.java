@@ -62,7 +62,7 @@ public interface RelayMessages {
       return message instanceof Request request ? request.parts() : 1;
     }
 
-    /** The same message for the second hop. */
+    /** Returns a copy of this message with the id for the second hop. */
     public Relay withId(long newId) {
       return new Relay(newId, from, to, connectionClass, sentMillis, timeoutMillis, message);
     }

@@ -116,8 +116,8 @@ public interface RepairMessages {
   }
 
   /**
-   * As {@link Write}, for a key that was compared: the row is live, although the slot is settled up
-   * to a later event than the row has seen.
+   * Merges a row into a replica after a comparison. Unlike a {@link Write}, it asserts that the row
+   * is live, although the slot is settled up to a later event than the row has seen.
    *
    * @param settledUpTo up to which event the sender's slot was settled at the comparison: if the
    *     receiver's slot is settled further, the row may have been deleted since

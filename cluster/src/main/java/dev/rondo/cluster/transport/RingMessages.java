@@ -85,7 +85,7 @@ public interface RingMessages {
     }
   }
 
-  /** As {@link FetchRows}, without the rows that {@link FetchBodies} brings. */
+  /** Fetches rows as {@link FetchRows} does, except for those that {@link FetchBodies} brings. */
   record FetchUnloggedRows(FetchRows rows) implements Request {
     static final Kind<FetchUnloggedRows, MessageReader> KIND =
         new Kind<>(
@@ -133,8 +133,8 @@ public interface RingMessages {
    *
    * @param status FAILED also if {@link FetchRows} is cheaper
    * @param nextCursor where to continue; 0 at the end
-   * @param bytesRead of the body log, for this reply
-   * @param bytesLeft of the body log
+   * @param bytesRead the bytes of the body log that were read for this reply
+   * @param bytesLeft the bytes of the body log that remain
    */
   record FetchBodiesReply(
       long id, Status status, long nextCursor, long bytesRead, long bytesLeft, byte[] rows)

@@ -29,13 +29,13 @@ public interface WriteMessages {
     static final Kind<Write, MessageReader> OF_CLIENT =
         new Kind<>(11, Write::write, in -> read(in, true));
 
-    /** The {@code lease} of a hint or a repair, which no lease concerns. */
+    /** The {@code lease} of a hint or a repair, to which no lease applies. */
     public static final long NO_CLIENT = -1;
 
     /** The {@code lease} of a client's write that was made without one. */
     public static final long WITHOUT_LEASE = 0;
 
-    /** A hint or a repair. */
+    /** Creates the write of a hint or a repair. */
     public Write(long id, long epoch, Key key, byte[] row, @Nullable NodeId hintFor) {
       this(id, epoch, key, row, hintFor, NO_CLIENT);
     }

@@ -1,7 +1,8 @@
 /**
  * The messages between nodes: the {@link dev.rondo.cluster.transport.Message}s, their bytes
  * (specified in {@code cluster/PROTOCOL.md}), and the {@link dev.rondo.cluster.transport.Transport}
- * that sends them. In service that is Netty, in tests a network that loses and reorders messages.
+ * that sends them. In production that is Netty, in tests a network that loses and reorders
+ * messages.
  *
  * <p>A message may be lost without notice, so the sender of a request needs a timer. While a
  * connection lasts, messages of one {@link dev.rondo.cluster.transport.ConnectionClass} between two
