@@ -21,7 +21,7 @@ public final class BusContext {
 
   /**
    * @param random for nonces and pauses; used by several threads and must be unpredictable, so a
-   *     {@link java.security.SecureRandom} in service
+   *     {@link java.security.SecureRandom} in production
    * @param nanoClock as {@link System#nanoTime}
    */
   public BusContext(
@@ -46,7 +46,7 @@ public final class BusContext {
     return traffic.values().stream().mapToLong(each -> each.sentMessages.sum()).sum();
   }
 
-  /** How many it has received. */
+  /** How many messages this node has received from others since its start. */
   public long receivedMessages() {
     return traffic.values().stream().mapToLong(each -> each.receivedMessages.sum()).sum();
   }

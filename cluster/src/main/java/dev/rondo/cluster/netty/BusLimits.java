@@ -7,10 +7,11 @@ import dev.rondo.cluster.transport.Frame;
  * The limits of the bus.
  *
  * @param maxFrameBytes head and tail of one message of the classes DATA and BULK
- * @param maxGossipFrameBytes the same for GOSSIP
+ * @param maxGossipFrameBytes head and tail of one GOSSIP message
  * @param maxUnsentBytes how many bytes may wait to be sent on one connection; the last message may
- *     exceed that. With so many bytes of unsent replies, no more requests of a connection are read
- * @param maxConnectingBytes how many of them may wait for a connection that is being made
+ *     exceed that. With more bytes of unsent replies than this, no more requests of a connection
+ *     are read
+ * @param maxConnectingBytes how many bytes may wait for a connection that is being made
  * @param maxHandshakes how many accepted connections may be in their handshake
  * @param connectTimeoutMillis for the TCP connection
  * @param handshakeTimeoutMillis for the handshake after it

@@ -21,8 +21,8 @@ public final class ClusterSecret {
    * @param secret may be empty: then every node with the cluster's name is admitted
    */
   public ClusterSecret(String secret) {
-    // HMAC fills a short key with zero bytes, so this one is equal to an empty one, which the key
-    // specification refuses
+    // HMAC pads a short key with zero bytes, so one zero byte is equivalent to the empty key, which
+    // SecretKeySpec refuses
     byte[] bytes = secret.isEmpty() ? new byte[1] : secret.getBytes(UTF_8);
     this.key = new SecretKeySpec(bytes, ALGORITHM);
   }

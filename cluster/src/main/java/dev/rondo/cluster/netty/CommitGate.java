@@ -30,7 +30,7 @@ public final class CommitGate implements Runnable {
 
   /** A connection with replies to send. */
   public interface Sender {
-    /** The commit begins. */
+    /** Called when the commit begins. */
     default void seal() {}
 
     /** Whether it must wait for the commit, or behind its own replies that wait. */
@@ -47,10 +47,10 @@ public final class CommitGate implements Runnable {
 
   /** Replies that wait for a commit. */
   public interface Held {
-    /** Sends them. */
+    /** Sends the replies. */
     void leave();
 
-    /** Drops them, because their changes are lost, and closes the connection. */
+    /** Drops the replies, because their changes are lost, and closes the connection. */
     void drop();
   }
 
@@ -92,16 +92,18 @@ public final class CommitGate implements Runnable {
   }
 
   /**
-   * How many commits have failed. If that changes while a request is open, it must get no reply:
-   * another thread may have made its change before the failure, and a later commit succeeds.
+   * How many commits have failed. If that changes while a request is in flight, the request must
+   * get no reply: another thread may have made its change before the failure, and a later commit
+   * succeeds.
    */
   public long failures() {
     return failures;
   }
 
   /**
-   * Counts the bytes of requests that were read, and of their replies. After so many, it commits
-   * before the end of the iteration. So it must not be called while a request runs.
+   * Counts the bytes of requests that were read, and of their replies. Once they reach {@code
+   * earlyBytes}, the gate commits before the end of the iteration. So this method must not be
+   * called while a request runs.
    */
   public void handled(long bytes) {
     handledBytes += bytes;
@@ -181,7 +183,7 @@ public final class CommitGate implements Runnable {
     }
   }
 
-  /** One that fails does not hold up the others. */
+  /** Runs a step for each sender. A sender that fails does not hold up the others. */
   private static <T> void forEach(List<T> senders, Consumer<T> step) {
     for (T sender : senders) {
       try {

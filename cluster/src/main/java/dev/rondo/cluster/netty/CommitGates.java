@@ -21,7 +21,9 @@ import org.slf4j.LoggerFactory;
  * a second gate would send replies for lost changes. Thread-safe.
  */
 public final class CommitGates implements Iterations {
-  /** So many bytes of requests and replies are still in the CPU cache when they leave. */
+  /**
+   * A gate commits early after this many bytes of requests and replies, which still fit the cache.
+   */
   private static final long EARLY_BYTES = 128 << 10;
 
   private static final Logger LOG = LoggerFactory.getLogger(CommitGates.class);

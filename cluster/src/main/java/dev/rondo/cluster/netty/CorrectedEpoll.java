@@ -10,7 +10,7 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollIoOps;
 
 /**
- * Netty's epoll handler without an error that exists since 4.2.13 (still in 4.2.21).
+ * Netty's epoll handler without a bug that has existed since 4.2.13 (still in 4.2.21).
  *
  * <p>When a channel waits for no event for a moment, Netty removes its socket from epoll and does
  * not add it again. The next change fails with "No such file or directory", and the connection is

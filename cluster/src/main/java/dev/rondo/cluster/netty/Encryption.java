@@ -38,7 +38,7 @@ public interface Encryption {
 
   /**
    * Whether nodes without encryption are served, too. After a connection has failed, the next
-   * attempt is then made without.
+   * attempt is then made without encryption.
    */
   boolean isOptional();
 }

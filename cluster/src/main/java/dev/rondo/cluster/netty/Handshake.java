@@ -39,10 +39,10 @@ final class Handshake {
   private static final byte[] CONNECTING = "connecting".getBytes(US_ASCII);
   private static final byte[] ACCEPTING = "accepting".getBytes(US_ASCII);
 
-  /** The result of a packet. */
+  /** The result of handling a packet. */
   sealed interface Step {}
 
-  /** The handshake continues: this is to be sent. */
+  /** The handshake continues, and this packet is to be sent. */
   record Answer(Packet packet) implements Step {}
 
   /**
@@ -63,7 +63,7 @@ final class Handshake {
   private final boolean connecting;
   private final byte[] nonce;
 
-  /** On the accepting side it is known after the other side's HELLO. */
+  /** The class of the connection. The accepting side learns it from the other side's HELLO. */
   private @Nullable ConnectionClass connectionClass;
 
   private byte @Nullable [] ownHello;
@@ -120,7 +120,7 @@ final class Handshake {
     return remote;
   }
 
-  /** The other side has presented a valid certificate. */
+  /** Records that the other side has presented a valid certificate. */
   void certified() {
     certified = true;
   }
@@ -216,7 +216,8 @@ final class Handshake {
   }
 
   /**
-   * An older node takes one proof. It has not been restarted yet, so it has the previous secret.
+   * The secrets to prove. An older node accepts only one proof. It has not been restarted yet, so
+   * it has the previous secret.
    */
   private List<ClusterSecret> offeredSecrets() {
     List<ClusterSecret> all = self.secrets();
@@ -285,7 +286,7 @@ final class Handshake {
     return new Refused(refusal, encode(refusal));
   }
 
-  /** code(1) text. */
+  /** Encodes a refusal: code(1) text. */
   static Packet encode(Refusal refusal) {
     byte[] text = refusal.text().getBytes(US_ASCII);
     return new Packet(

@@ -170,7 +170,7 @@ final class HandshakeHandler extends ByteToMessageDecoder {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    // an encrypted connection that fails has its reason inside the decoder's
+    // the reason for a TLS failure is the cause of the decoder's exception
     Throwable reason = cause instanceof DecoderException ? cause.getCause() : cause;
     if (reason instanceof SSLException) {
       refuse(ctx, Refusal.own(Reason.MALFORMED, "no TLS: " + reason.getMessage()), null);

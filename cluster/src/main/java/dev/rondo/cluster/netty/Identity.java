@@ -13,7 +13,7 @@ import java.util.List;
  * @param clusterName at most 255 bytes of UTF-8
  * @param secrets each proves that a node belongs to the cluster: the current one, and during a
  *     rotation the previous one
- * @param admission what else it proves and demands
+ * @param admission what else this node proves and demands
  */
 public record Identity(
     NodeId node,

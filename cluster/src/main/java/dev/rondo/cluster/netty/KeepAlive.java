@@ -10,7 +10,7 @@ import jdk.net.ExtendedSocketOptions;
 
 /**
  * Lets TCP notice during silence that the other machine is gone, as Redis's {@code tcp-keepalive}
- * does: the first probe after so many seconds of silence, then three probes within the same time.
+ * does: the first probe after the given period of silence, then three probes within the same time.
  * By default the operating system waits two hours.
  */
 public final class KeepAlive {

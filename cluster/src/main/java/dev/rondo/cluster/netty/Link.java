@@ -302,7 +302,7 @@ final class Link implements Wire.Owner {
     dropWaiting();
   }
 
-  /** Must come last: a sender may react by sending again at once. */
+  /** Drops the waiting frames. Must be a caller's last step: a sender may send again at once. */
   private void dropWaiting() {
     List<Frame> dropped = List.copyOf(waiting);
     waiting.clear();
@@ -335,7 +335,7 @@ final class Link implements Wire.Owner {
     }
     phase = Phase.OPEN;
     if (shared.context().nanoClock().getAsLong() - connectingSinceNanos > MAX_WAIT_NANOS) {
-      // Their senders have given up, or soon will: they must not be carried out later.
+      // The senders of these messages have timed out, or soon will, so they must not run later.
       dropWaiting();
     }
     waiting.forEach(frame -> write(opened, frame));

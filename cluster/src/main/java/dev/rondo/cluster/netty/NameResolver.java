@@ -43,7 +43,7 @@ public final class NameResolver implements AutoCloseable {
 
   private final Names names;
 
-  /** Has only the names of seeds. */
+  /** The machines behind each name. Contains only the names of seeds. */
   private final Map<NodeAddress, List<NodeAddress>> machines = new ConcurrentHashMap<>();
 
   private final Set<NodeAddress> refreshing = ConcurrentHashMap.newKeySet();
@@ -101,7 +101,10 @@ public final class NameResolver implements AutoCloseable {
     }
   }
 
-  /** Counts the addresses of one protocol, because a machine may have one of each. */
+  /**
+   * The machines behind a name. Counts only the addresses of one IP version, because a machine may
+   * have one of each.
+   */
   private static List<NodeAddress> machines(NodeAddress name, List<InetAddress> all) {
     List<InetAddress> alike =
         all.stream().filter(all.get(0).getClass()::isInstance).distinct().toList();

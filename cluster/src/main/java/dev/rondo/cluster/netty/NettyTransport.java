@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class NettyTransport implements Transport, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
 
-  /** More addresses than any cluster has nodes. */
+  /** Bounds the peers; far more addresses than any cluster has nodes. */
   private static final int MAX_PEERS = 4096;
 
   private static final long CLOSE_MILLIS = 1_000;

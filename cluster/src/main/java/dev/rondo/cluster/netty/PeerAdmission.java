@@ -34,9 +34,9 @@ public interface PeerAdmission {
     NOTHING,
     /** One of {@link #passwords}. */
     PASSWORD,
-    /** No password admits it. */
+    /** A certificate, because no password admits the node. */
     CERTIFICATE,
-    /** Protected mode refuses it. */
+    /** The cluster's secret, because protected mode refuses the node otherwise. */
     SECRET
   }
 

@@ -7,8 +7,8 @@ import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import io.netty.util.concurrent.FastThreadLocal;
 
 /**
- * Lets all connections of an event loop read into one buffer. That stays in the CPU cache, and is
- * so large that few frames arrive in two pieces.
+ * Lets all connections of an event loop read into one buffer. The buffer stays in the CPU cache,
+ * and is so large that few frames arrive in two pieces.
  */
 final class ReceiveBuffers extends DefaultMaxMessagesRecvByteBufAllocator {
   private static final int BYTES = 128 << 10;
@@ -41,7 +41,9 @@ final class ReceiveBuffers extends DefaultMaxMessagesRecvByteBufAllocator {
         return BYTES;
       }
 
-      /** A handshake or TLS may keep the buffer until more bytes have arrived. */
+      /**
+       * Returns the shared buffer, unless a handshake or TLS still keeps it to wait for more bytes.
+       */
       @Override
       public ByteBuf allocate(ByteBufAllocator allocator) {
         ByteBuf shared = OF_LOOP.get();

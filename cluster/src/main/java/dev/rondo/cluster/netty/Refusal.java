@@ -50,7 +50,7 @@ public record Refusal(Reason reason, String text, boolean byPeer) {
     text = printable(text);
   }
 
-  /** The text of a peer is logged, so it must not look like another line of the log. */
+  /** Sanitizes a peer's text. It is logged, so it must not look like another line of the log. */
   private static String printable(String text) {
     String clean = text.replaceAll("[^\\x20-\\x7e]", "?");
     return clean.length() > 255 ? clean.substring(0, 255) : clean;

@@ -11,7 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores why connections with peers were refused, and logs it once a minute for each. Thread-safe.
+ * Stores why connections with peers were refused, and logs it once per minute for each.
+ * Thread-safe.
  */
 final class RefusalLog {
   private static final Logger LOG = LoggerFactory.getLogger(RefusalLog.class);

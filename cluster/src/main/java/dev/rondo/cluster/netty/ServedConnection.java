@@ -46,7 +46,7 @@ final class ServedConnection implements Wire.Owner {
 
   private boolean paused;
 
-  /** Of the replies that the gate has not counted. */
+  /** The bytes of replies that have not been reported to the gate yet. */
   private long repliedBytes;
 
   ServedConnection(
@@ -241,8 +241,8 @@ final class ServedConnection implements Wire.Owner {
 
   @Override
   public void closed(long unsentBytes) {
-    // No sign of a failure: the other node also closes its connections when it suspects this one.
-    // If this node suspected it for that, the suspicions would spread and never end.
+    // This is no sign of a failure: the other node also closes its connections when it suspects
+    // this one. If this node suspected it in return, the suspicions would spread and never end.
     whenClosed.accept(this);
   }
 

@@ -24,14 +24,14 @@ import org.slf4j.LoggerFactory;
 final class Wire extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(Wire.class);
 
-  /** So many bytes leave at once, while they are in the CPU cache. */
+  /** From this size, bytes are sent before the iteration ends, while they are in the CPU cache. */
   private static final long EARLY_BYTES = 60 << 10;
 
   /** Receives the events of a connection. */
   interface Owner {
     void received(Message message);
 
-    /** The socket accepted so many bytes. */
+    /** Called when the socket has accepted a number of bytes. */
     void sent(long bytes);
 
     /** The connection is closed, and {@code unsentBytes} were dropped. Called once. */

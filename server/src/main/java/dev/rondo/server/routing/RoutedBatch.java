@@ -184,7 +184,8 @@ final class RoutedBatch extends RoutedCall {
       left -= sizeOf(members.get(ran++));
     }
     if (ran < members.size()) {
-      requeue.accept(ran); // first, or the last reply would let later commands pass the rest
+      // requeue first, or the last reply would let later commands overtake the rest
+      requeue.accept(ran);
     }
     int next = 0;
     for (CheckedCommand member : members.subList(0, ran)) {

@@ -18,7 +18,7 @@ final class Addresses {
 
   private Addresses() {}
 
-  /** Where the client of a channel is: {@code 127.0.0.1:6379}, or as {@link #local}. */
+  /** The client's address, such as {@code 127.0.0.1:6379}, or {@code /path/of/socket:0}. */
   static String remote(Channel channel) {
     String socket = unixSocket(channel);
     return socket == null ? text(channel.remoteAddress()) : socket + ":0";

@@ -9,10 +9,12 @@ import java.util.function.Supplier;
  * only on the connection's event loop.
  */
 final class Arrivals {
-  /** The time of requests that may wait for any time. */
+  /** The arrival time of requests whose wait is not limited. */
   static final long UNKNOWN = Long.MIN_VALUE;
 
-  /** With more, the last one grows, so its bytes count as younger than they are. */
+  /**
+   * Beyond this number of pieces the last one grows, so its bytes count as younger than they are.
+   */
   private static final int MAX_PIECES = 256;
 
   private record Piece(long end, long nanos) {}
@@ -28,7 +30,7 @@ final class Arrivals {
     this.waits = waits;
   }
 
-  /** Bytes have arrived. */
+  /** Records that bytes have arrived. */
   void add(int bytes) {
     receivedBytes += bytes;
     if (waits.get().areLimited()) {
@@ -40,7 +42,10 @@ final class Arrivals {
     }
   }
 
-  /** A socket may be read several times in one iteration, and later bytes have not waited. */
+  /**
+   * The arrival time of new bytes: that of the poll, or the current time if the socket was already
+   * read in this iteration, because those later bytes have not waited.
+   */
   private long arrivalNanos() {
     long pollNanos = waits.get().arrivalNanos();
     Piece last = pieces.peekLast();
@@ -55,7 +60,9 @@ final class Arrivals {
     return pieces.isEmpty() ? UNKNOWN : pieces.element().nanos();
   }
 
-  /** The requests have waited for a reason other than the load, and that time does not count. */
+  /**
+   * Restarts the wait of the received requests, which were delayed by something other than load.
+   */
   void excuse() {
     if (!pieces.isEmpty()) {
       excusedNanos = waits.get().nowNanos();

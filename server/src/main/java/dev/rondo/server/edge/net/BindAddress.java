@@ -21,7 +21,7 @@ public record BindAddress(String host, boolean optional) {
   /**
    * Reads the words of the setting: {@code *} is all of IPv4, {@code ::*} all of IPv6, and a minus
    * makes an address optional. When both wildcards are asked for, one socket for {@code ::} serves
-   * both protocols; that of IPv4 follows as what to take on a machine without IPv6.
+   * both protocols; the IPv4 wildcard follows as the fallback for a machine without IPv6.
    */
   public static List<BindAddress> parse(List<String> words) {
     List<BindAddress> addresses = new ArrayList<>();

@@ -16,7 +16,7 @@ final class ClientEviction {
   private static final Logger LOG = LoggerFactory.getLogger(ClientEviction.class);
   private static final long MB = 1L << 20;
 
-  /** Clients with less are not disconnected. */
+  /** Clients with less waiting data than this are not disconnected. */
   private static final long MIN_BYTES = 64L << 10;
 
   private record Holder(ClientConnection connection, long bytes) {}

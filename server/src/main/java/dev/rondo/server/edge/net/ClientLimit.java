@@ -71,7 +71,9 @@ public final class ClientLimit {
     return Math.min(config.get(NetworkSettings.MAXCLIENTS), most - sentinelClients.get());
   }
 
-  /** Counts a client of the Sentinel port, unless there is no room for it beside the others. */
+  /**
+   * Counts a client of the Sentinel port; false if the clients of all ports leave no room for it.
+   */
   boolean tryConnectSentinel(int dataClients) {
     int limit = Math.min(config.get(NetworkSettings.MAXCLIENTS), most - dataClients);
     return sentinelClients.getAndUpdate(count -> count < limit ? count + 1 : count) < limit;

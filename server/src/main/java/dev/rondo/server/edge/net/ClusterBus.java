@@ -58,7 +58,7 @@ public final class ClusterBus implements AutoCloseable {
     return context.sentMessages();
   }
 
-  /** How many messages it got from others. */
+  /** How many messages this node has received from others since it started. */
   public long messagesReceived() {
     return context.receivedMessages();
   }

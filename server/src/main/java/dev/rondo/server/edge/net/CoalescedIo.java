@@ -43,7 +43,10 @@ final class CoalescedIo implements IoHandler {
     return io.run(context);
   }
 
-  /** The thread is published before the tasks are checked, so that no wake-up is lost. */
+  /**
+   * Sleeps until the next poll or task. The thread is published before the tasks are checked, so
+   * that no wake-up is lost.
+   */
   private void park(IoHandlerContext context, long nanos) {
     parked = Thread.currentThread();
     if (context.canBlock()) {

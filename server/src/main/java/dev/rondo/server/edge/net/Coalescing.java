@@ -8,9 +8,9 @@ import java.util.function.LongSupplier;
  * messages with a single command, and an interval lets several commands share them. Each hop of a
  * request then takes up to one interval longer.
  *
- * <p>That pays only while many requests arrive, and do so however late the replies are. Clients
- * that wait for each reply would lose throughput. So a <i>cycle</i> begins with a window without an
- * interval, and ends early if the throughput falls below that window's.
+ * <p>That pays off only while many requests arrive, at a rate that does not depend on the latency
+ * of the replies. Clients that wait for each reply would lose throughput. So a <i>cycle</i> begins
+ * with a window without an interval, and ends early if the throughput falls below that window's.
  *
  * <p>One for each event loop, used only there.
  */
@@ -28,7 +28,10 @@ final class Coalescing {
   /** With fewer requests in an interval, the saving is not worth the latency. */
   private static final double MIN_REQUESTS_PER_INTERVAL = 2.5;
 
-  /** Random arrivals seldom fall below this part of the previous window's. */
+  /**
+   * A cycle ends early if its throughput falls below this fraction of its first window's. Random
+   * variation rarely causes such a drop.
+   */
   private static final double MIN_THROUGHPUT = 0.85;
 
   private final LongSupplier configuredNanos;
@@ -55,7 +58,7 @@ final class Coalescing {
     this.countedSinceNanos = nowNanos;
   }
 
-  /** A client's request has started. */
+  /** Counts a client's request that has started. */
   void count() {
     requests++;
   }

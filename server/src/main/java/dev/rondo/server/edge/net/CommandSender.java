@@ -41,7 +41,10 @@ public final class CommandSender implements OtherServers {
 
   private final EventLoops loops;
 
-  /** Not that of the cluster bus, whose connections must not wait for a client's slow name. */
+  /**
+   * Separate from the resolver of the cluster bus, whose connections must not wait for a slow host
+   * name that a client has given.
+   */
   private final NameResolver names = new NameResolver();
 
   public CommandSender(EventLoops loops) {

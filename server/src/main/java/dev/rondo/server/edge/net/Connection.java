@@ -41,7 +41,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
   private final Function<EventLoop, ClientLoop> loops;
   private final boolean isDirect;
 
-  /** Each forwarded command carries it. */
+  /** Cached, because each forwarded command carries it. */
   private final String remoteAddress;
 
   private final Session session;
@@ -53,7 +53,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
   /** Changes when the connection moves. */
   private volatile ClientLoop loop;
 
-  /** Whether the node has given up this client, so that none of its requests starts any more. */
+  /** Whether the node has dropped this client, so that none of its requests starts any more. */
   private volatile boolean isDropped;
 
   private boolean isReleased;
@@ -182,7 +182,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
     return !isDropped;
   }
 
-  /** The end of the connection, after that of its channel. */
+  /** Releases the connection's resources, after its channel has closed. */
   private void release() {
     if (isReleased) {
       return;
@@ -235,7 +235,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
     affinity.execute(() -> runOrClose(task));
   }
 
-  /** A task that fails may owe the client a reply, or have written half of one. */
+  /**
+   * Runs a task, and closes the connection if it fails: the task may owe the client a reply, or
+   * have written half of one.
+   */
   void runOrClose(Runnable task) {
     try {
       task.run();

@@ -50,10 +50,12 @@ final class ConnectionInput implements RequestSink {
   /** The requests that were decoded and have not started. */
   private final Deque<PendingReply> decoded = new ArrayDeque<>(2);
 
-  /** Whether they wait for the client: for its blocking command, or for it to read. */
+  /**
+   * Whether the decoded requests wait for the client: for its blocking command, or for it to read.
+   */
   private boolean waitsForClient;
 
-  /** What is wrong with the input that follows them. */
+  /** The protocol error in the input after the decoded requests; null if there is none. */
   private @Nullable ProtocolException violation;
 
   private boolean awaitsLookahead;
@@ -169,8 +171,8 @@ final class ConnectionInput implements RequestSink {
   }
 
   /**
-   * Whether more may be decoded before a command runs. A command without keys may change how that
-   * is done, and the memory of a large one is reserved only while it is decoded.
+   * Whether more requests may be decoded before a command runs. A command without keys may change
+   * how they are decoded, and the memory of a large command is reserved only while it is decoded.
    */
   private boolean mayBeDeferred(Command command) {
     return !PipelineOrder.isBarrier(command.spec())
@@ -178,7 +180,7 @@ final class ConnectionInput implements RequestSink {
         && command.sizeBytes() < RequestDecoder.UNRESERVED_BYTES;
   }
 
-  /** Returns false if this input is waiting for its {@link Lookahead} already. */
+  /** Marks this input as waiting for its {@link Lookahead}; false if it was waiting already. */
   boolean awaitLookahead() {
     boolean isNew = !awaitsLookahead;
     awaitsLookahead = true;
@@ -186,7 +188,8 @@ final class ConnectionInput implements RequestSink {
   }
 
   void lookaheadEnded() {
-    connection.runOrClose(this::resumeIfDecoded); // and not the connection that is decoding
+    // a failure closes this connection, not the one that is decoding
+    connection.runOrClose(this::resumeIfDecoded);
   }
 
   /** Runs the decoded requests without waiting for others. */
@@ -335,14 +338,15 @@ final class ConnectionInput implements RequestSink {
     connection.closeAfterReplies();
   }
 
-  /** Whether no request is open or paused. */
+  /** Whether no request is in flight or paused. */
   boolean isIdle() {
     return replies.pending() == 0 && !heldBack && !awaitsLookahead;
   }
 
   /**
-   * Whether a request may still have to start. That includes open ones, which may be queued or
-   * belong to a batch that runs again, but not a reply in parts.
+   * Whether a request may still have to start. That includes requests in flight, which may be
+   * queued or belong to a batch that runs again. A request that is sending its reply in parts does
+   * not count.
    */
   boolean hasWork() {
     return !decoded.isEmpty()
@@ -355,8 +359,8 @@ final class ConnectionInput implements RequestSink {
   }
 
   /**
-   * A client that closes its sending side still gets its replies, except that of a blocking
-   * command, because it has most likely gone.
+   * Handles the end of the input. A client that closes its sending side still gets its replies. A
+   * blocking command is abandoned, because the client has most likely gone.
    */
   void end() {
     resumeIfDecoded();

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 final class ConnectionOutput {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionOutput.class);
 
-  /** Longer replies gain little by waiting for more. */
+  /** Gathering ends above this size, because longer replies gain little by waiting for more. */
   static final long MAX_GATHERED_BYTES = 48 << 10;
 
   static final long MAX_GATHERING_MILLIS = 10;
@@ -59,7 +59,7 @@ final class ConnectionOutput {
   private final Queue<Push> pushes = new ConcurrentLinkedQueue<>();
 
   /**
-   * @param sent of an invalidation; null for other messages
+   * @param sent completed when an invalidation has been sent; null for other messages
    */
   private record Push(Runnable write, @Nullable CompletableFuture<Void> sent) {}
 
@@ -134,7 +134,7 @@ final class ConnectionOutput {
     }
   }
 
-  /** To be called after a reply is written; that of a write follows {@link UnsentInvalidations}. */
+  /** To be called after a reply is written. Makes a write's reply wait for unsent invalidations. */
   void followInvalidations(Command command) {
     CompletableFuture<Void> allSent = context.invalidations().allSent();
     if (!allSent.isDone() && (command.mayWrite() || command.is(CommandFlag.ENDS_TRANSACTION))) {
@@ -142,7 +142,9 @@ final class ConnectionOutput {
     }
   }
 
-  /** So many bytes were read from the socket; they count with the replies that wait. */
+  /**
+   * Reports the bytes read from the socket, and those of the waiting replies, to the commit gate.
+   */
   void handled(long requestBytes) {
     gate().handled(requestBytes + replies.readableBytes());
   }
@@ -223,8 +225,9 @@ final class ConnectionOutput {
   }
 
   /**
-   * More bytes of requests have arrived. A client that sends while it misses replies shares its
-   * connection between callers, and each of them wants its reply at once.
+   * Called when more requests have arrived, and decides whether to gather their replies. A client
+   * that sends while it is still waiting for replies shares its connection between callers, and
+   * each of them wants its reply at once.
    */
   void requestsArrive() {
     if (replies.pending() == 0) {
@@ -253,7 +256,7 @@ final class ConnectionOutput {
     }
   }
 
-  /** Lets the replies to the open requests leave as they come. */
+  /** Stops gathering, so that replies to the requests in flight are sent as they come. */
   void endGathering() {
     gathers = false;
     if (gatheringEnd != null) {
@@ -283,7 +286,8 @@ final class ConnectionOutput {
         flush();
       }
     } catch (RuntimeException | Error e) {
-      connection.fail(e); // and not the other connections of this iteration
+      // fails only this connection, not the others of this iteration
+      connection.fail(e);
     }
   }
 
@@ -307,7 +311,7 @@ final class ConnectionOutput {
     }
   }
 
-  /** A slow client has read more: continue if possible. */
+  /** Continues sending after a slow client has read more. */
   void socketIsFree() {
     if (channel.isActive()) {
       session.activity().active(context.clock().millis());
@@ -315,7 +319,7 @@ final class ConnectionOutput {
     }
   }
 
-  /** The client has gone, and has left requests behind. */
+  /** Called when the channel has closed while the client still has requests to run. */
   void channelClosed() {
     closeWhenSent |= session.closing();
     send();
@@ -339,14 +343,17 @@ final class ConnectionOutput {
     }
   }
 
-  /** Closes the connection when the replies to all open requests are sent. */
+  /** Closes the connection when the replies to all requests in flight are sent. */
   void closeAfterReplies() {
     session.closing(true);
     closeWhenSent = true;
     enterGate();
   }
 
-  /** The same for a client that does not expect it, and may go on sending. */
+  /**
+   * Closes the connection after the pending replies, with a {@link LingeringClose}, because the
+   * client does not expect the close and may still be sending.
+   */
   void finish() {
     closing = sent -> LingeringClose.begin(channel);
     closeAfterReplies();

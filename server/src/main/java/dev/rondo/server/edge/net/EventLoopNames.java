@@ -1,6 +1,6 @@
 package dev.rondo.server.edge.net;
 
-/** How the threads of {@link EventLoops} are named. Asking this class does not load Netty. */
+/** How the threads of {@link EventLoops} are named. Using this class does not load Netty. */
 public final class EventLoopNames {
   static final String FOR_REQUESTS = "rondo-loop";
   static final String FOR_GOSSIP = "rondo-gossip";

@@ -26,9 +26,9 @@ import java.util.function.LongSupplier;
  * The threads that serve clients and other nodes.
  *
  * <p>By default there is one fewer than the CPUs. The table, the collectors and the system need a
- * CPU, too. With two loops on two cores, one waits for a time slice so often that the slowest
- * hundredth of the replies takes two to three times as long. The cost: on two cores, a second loop
- * serves up to half as many pipelined requests again.
+ * CPU, too. With two loops on two cores, one waits for a time slice so often that the 99th
+ * percentile of the latency is two to three times as high. The cost: on two cores, a second loop
+ * serves up to 50% more pipelined requests.
  */
 public final class EventLoops implements AutoCloseable {
   private static final int MAX_QUIET_SECONDS = 5;
@@ -111,7 +111,7 @@ public final class EventLoops implements AutoCloseable {
     return gates;
   }
 
-  /** The same loops as the cluster's logic sees them. */
+  /** The event loops, through the interface that the cluster's logic uses. */
   public Iterations iterations() {
     return gates;
   }

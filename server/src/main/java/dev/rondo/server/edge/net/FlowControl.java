@@ -25,16 +25,22 @@ import org.slf4j.LoggerFactory;
 final class FlowControl {
   private static final Logger LOG = LoggerFactory.getLogger(FlowControl.class);
 
-  /** The most open requests of a client. */
+  /** The most requests in flight of one client. */
   static final int MAX_PENDING = 1024;
 
-  /** The same limit for a script. Few threads run scripts, so more would only wait on the heap. */
+  /**
+   * A script starts only with fewer requests in flight than this. Few threads run scripts, so more
+   * would only wait on the heap.
+   */
   static final int MAX_PENDING_BEFORE_SCRIPT = 32;
 
-  /** With more unsent bytes of replies, a client's requests wait. */
+  /** A client's requests wait while it has this many bytes of unsent replies. */
   static final long MAX_UNSENT_BYTES = 8L << 20;
 
-  /** The same limit while {@link NetworkMemory} is scarce, or {@link WaitingMemory} has no room. */
+  /**
+   * Replaces {@link #MAX_UNSENT_BYTES} while {@link NetworkMemory} is scarce, or {@link
+   * WaitingMemory} has no room.
+   */
   static final long SMALL_BYTES = 16L << 10;
 
   /** How much of a client's requests is received early, only to measure how long they wait. */
@@ -46,10 +52,12 @@ final class FlowControl {
   /** How often a client is checked that is not read from because memory is scarce. */
   static final long CHECK_MILLIS = 500;
 
-  /** After so many checks without progress, the client is considered stuck. */
+  /** The number of checks without progress after which a client is considered stuck. */
   static final int MAX_CHECKS = 10;
 
-  /** A reply in parts keeps an old version of its value, so a client must not pause for longer. */
+  /**
+   * How long a client may stop reading a reply in parts, which retains an old version of a value.
+   */
   static final long MAX_STREAM_PAUSE_SECONDS = 120;
 
   private final NetworkContext context;
@@ -103,22 +111,22 @@ final class FlowControl {
     return !session.closing() && replies.pending() < MAX_PENDING && hasRoomForReplies();
   }
 
-  /** Whether a command may start beside the client's open requests. */
+  /** Whether a command may start while the client has other requests in flight. */
   boolean mayOverlap(CommandSpec spec) {
     return (spec.transactionRunner() == null || replies.pending() < MAX_PENDING_BEFORE_SCRIPT)
         && context.openRequests().hasRoom(work, replies.pending(), openBytes);
   }
 
   /**
-   * Whether a queued request may run. Later replies may fill the buffers, and leave only behind
-   * that of the oldest request.
+   * Whether a queued request may run. The oldest may run even if later replies have filled the
+   * buffers, because those can be sent only after its reply.
    */
   boolean mayRunQueued(boolean isOldest) {
     return hasRoomForReplies()
         || (isOldest && sender.unsentBytes() + replies.readableBytes() < SMALL_BYTES);
   }
 
-  /** A request has started and is not answered yet; returns what {@link #answered} needs. */
+  /** Counts a request that has started; returns the weight to pass to {@link #answered}. */
   long opened(Command command) {
     long weight = isClosed ? 0 : context.openRequests().weigh(work, command, replies.pending());
     countOpen(weight);
@@ -228,8 +236,8 @@ final class FlowControl {
 
   /**
    * Checks a client that is not read from because memory is scarce. If it does not read either,
-   * both sides wait for each other. Then the largest clients are disconnected, and if that frees
-   * too little, this one.
+   * both sides wait for each other. Then the largest clients are disconnected, and this client too
+   * if that frees too little.
    */
   private void checkProgress(long takenBefore) {
     isCheckScheduled = false;
@@ -270,7 +278,10 @@ final class FlowControl {
     accountedBytes = held;
   }
 
-  /** To be called when a part of a request has arrived: it may be long while memory is scarce. */
+  /**
+   * To be called when a part of a request has arrived. Disconnects a client that sends a long
+   * request while the memory is full.
+   */
   void partReceived() {
     account();
     if (received.directBytes() > UNACCOUNTED_BYTES) {

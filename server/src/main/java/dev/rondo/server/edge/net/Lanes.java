@@ -23,7 +23,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unanswered commands of a client on keys. Those that must take effect in order share a
+ * The unanswered commands of a client on keys. Commands that must take effect in order share a
  * <i>lane</i>. A lane runs one batch at a time, and the commands that arrive meanwhile form the
  * next one. Used only on the connection's event loop.
  */
@@ -33,7 +33,7 @@ public final class Lanes {
 
   private static final int MAX_BATCH = 64;
 
-  /** An unanswered command. */
+  /** A command that has been dispatched and is not answered yet. */
   public static final class Open {
     final int lane;
     private final boolean writes;
@@ -45,8 +45,8 @@ public final class Lanes {
     private boolean isAnswered;
 
     /**
-     * @param key of a single-key command; null for others
-     * @param followsWrites whether it also waits for the earlier writes of other lanes
+     * @param key the key of a single-key command; null for others
+     * @param followsWrites whether the command also waits for the earlier writes of other lanes
      */
     Open(int lane, boolean writes, @Nullable Key key, boolean followsWrites) {
       this.lane = lane;
@@ -55,13 +55,17 @@ public final class Lanes {
       this.followsWrites = followsWrites;
     }
 
-    /** The coordinator keeps the order of such writes, so those of different keys overlap. */
+    /**
+     * Whether this is a single-key write. The coordinator keeps the order of such writes, so those
+     * of different keys may overlap.
+     */
     private boolean isSingleWrite() {
       return writes && key != null;
     }
 
     /**
-     * Single-key commands share a batch only if they share their key, because that is one write.
+     * Whether two commands may share a batch. Single-key commands may only if they have the same
+     * key, because the batch is then a single write.
      */
     boolean mayShareBatchWith(Open other) {
       return lane == other.lane && Objects.equals(key, other.key);
@@ -91,7 +95,7 @@ public final class Lanes {
     /** The highest number of an answered command. */
     long lastAnswered = -1;
 
-    /** The running commands that wait to be sent again, by number; null unless one was refused. */
+    /** The running commands that wait for a retry, by number; null unless one was refused. */
     @Nullable NavigableMap<Long, Consumer<Boolean>> refused;
 
     /** The limit of the next batch. It is low after a batch has ended early, and then doubles. */
@@ -106,10 +110,10 @@ public final class Lanes {
   private final Runnable whenReady;
   private final IntObjectMap<Lane> lanes = new IntObjectHashMap<>();
 
-  /** The keys of the single writes that run. */
+  /** The keys of the single-key writes that are running. */
   private final Set<Key> writtenKeys = new HashSet<>();
 
-  // In the client's order. Each begins with an unanswered command.
+  // All commands, and the writes, in the client's order. Each queue begins with an unanswered one.
   private final Deque<Open> all = new ArrayDeque<>(0);
   private final Deque<Open> writes = new ArrayDeque<>(0);
 
@@ -138,7 +142,7 @@ public final class Lanes {
     return queuedCount;
   }
 
-  /** Whether a lane may be used beside those in use. */
+  /** Whether a lane may be used now. The lane of all slots excludes the lanes of single slots. */
   boolean mayEnter(int lane) {
     return lanes.isEmpty() || (lane == ALL_SLOTS) == lanes.containsKey(ALL_SLOTS);
   }
@@ -202,7 +206,7 @@ public final class Lanes {
     }
   }
 
-  /** A command is answered. */
+  /** Removes a command that has been answered. */
   void end(Open open) {
     open.isAnswered = true;
     open.queued = null;
@@ -226,8 +230,9 @@ public final class Lanes {
   }
 
   /**
-   * A running command was refused, so its coordinator no longer keeps later writes behind it. It is
-   * sent again when the rest of its lane is answered or refused, unless a later one was answered.
+   * Decides when a refused command is retried. Its coordinator no longer keeps later writes behind
+   * it. So it is retried only when the other running commands of its lane are answered or refused,
+   * and not at all if a later one was answered.
    */
   void beforeRetry(Open open, Consumer<Boolean> mayRetry) {
     Lane lane = laneOf(open);
@@ -339,7 +344,9 @@ public final class Lanes {
     return Long.MAX_VALUE;
   }
 
-  /** Returns the commands of a batch to the queue, except for the first that have run. */
+  /**
+   * Returns the commands of a batch to the queue, except for the first {@code ran}, which have run.
+   */
   private void requeue(Lane lane, Deque<Open> batch, int ran) {
     if (ran == 0) {
       batch.forEach(open -> open.runsAlone = true);

@@ -15,11 +15,12 @@ import java.util.concurrent.TimeUnit;
  * until the client closes, too.
  *
  * <p>The system resets a socket that is closed with unread input, and drops its unsent replies.
- * Lettuce fails a command at a reset, but repeats it after an orderly end.
+ * Lettuce fails a command at a reset, but retries it after an orderly end.
  */
 final class LingeringClose extends ChannelInboundHandlerAdapter {
   /**
-   * A client that is idle in a pool never closes. {@link Listener#finish} limits the whole wait.
+   * The connection is closed after this much silence, because a client that is idle in a pool never
+   * closes. {@link Listener#finish} limits the whole wait.
    */
   private static final long SILENCE_MILLIS = 500;
 

@@ -12,15 +12,15 @@ import java.util.concurrent.Executor;
 
 /**
  * Collects the commands that an event loop has decoded, and prefetches their rows before it runs
- * them. So they wait for memory together, and not one after the other. They run when there are
- * enough of them, or when the loop has read all sockets. Used only on its event loop.
+ * them. So their CPU cache misses overlap. They run when there are enough of them, or when the loop
+ * has read all sockets. Used only on its event loop.
  */
 final class Lookahead {
 
-  /** A long group also runs its code while that is in the CPU cache. */
+  /** The most commands in a group. A long group also keeps its code in the CPU cache. */
   static final int MAX_COMMANDS = 64;
 
-  /** The values of a group are still in that cache when they are stored. */
+  /** Limits a group, so that its values are still in the CPU cache when they are stored. */
   private static final int MAX_BYTES = 32 << 10;
 
   private final Keyspace keyspace;
@@ -28,7 +28,7 @@ final class Lookahead {
   private final Runnable last = this::runLast;
   private final Queue<ConnectionInput> inputs = new ArrayDeque<>();
 
-  /** A new list for each run, because the collector makes a store into an old one cost more. */
+  /** A new list for each run: the garbage collector makes a store into an old object cost more. */
   private List<Key> keys = new ArrayList<>();
 
   private long bytes;

@@ -6,9 +6,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * Counts the memory of all connections outside the heap: unsent replies, and incomplete requests.
  * Each connection is limited, but many may reach their limits at once. Thread-safe.
  *
- * <p>From half of the limit on memory is scarce: a client with many unsent replies is not read
- * from. At the limit it is full: a client that does not read its replies at once, or sends a long
- * request in pieces, is disconnected.
+ * <p>Above half of the limit, memory is scarce: a client with many unsent replies is not read from.
+ * At the limit it is full: a client that does not read its replies at once, or sends a long request
+ * in pieces, is disconnected.
  */
 public final class NetworkMemory {
   private final long maxBytes;
@@ -18,7 +18,7 @@ public final class NetworkMemory {
     this.maxBytes = maxBytes;
   }
 
-  /** Records that a connection holds so much more, or less, than it did. */
+  /** Adds to the memory that connections hold; a negative number subtracts. */
   void changed(long byBytes) {
     heldBytes.addAndGet(byBytes);
   }
@@ -28,7 +28,7 @@ public final class NetworkMemory {
     return heldBytes.get() >= maxBytes / 2;
   }
 
-  /** Whether memory is full even without a connection that uses so much. */
+  /** Whether memory is full even without the {@code ownBytes} of the calling connection. */
   boolean isFullWithout(long ownBytes) {
     return heldBytes.get() - ownBytes >= maxBytes;
   }

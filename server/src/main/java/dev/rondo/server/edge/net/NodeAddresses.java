@@ -82,7 +82,10 @@ public record NodeAddresses(
             forClients(config, announced), ClusterSettings.announced(config, mapped, port)));
   }
 
-  /** A further address may be a public one, for clients only. */
+  /**
+   * Chooses the addresses on which the bus listens: the first one, loopback, and the announced one.
+   * Any further address may be a public one, for clients only.
+   */
   static List<BindAddress> ofBus(List<BindAddress> bound, String announced) {
     if (bound.size() == 1 || bound.get(0).isWildcard()) {
       return bound;

@@ -10,56 +10,63 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
 /**
- * Bounds the work that pipelines have started on this node and that is not answered yet.
+ * Bounds the work that pipelines have in flight on this node.
  *
  * <p>A request's deadline begins when it starts, and it waits behind all others that have started.
  * So an overloaded node leaves further requests in their sockets, where no deadline runs. The bound
- * follows the rate of the answers, because a cluster that has just started is many times slower.
- * Each client may have a few open requests in any case: a bulk load cannot starve it, and its own
- * replies wake it.
+ * follows the throughput, because a cluster that has just started is many times slower. Each client
+ * may have a few requests in flight in any case: a bulk load cannot starve it, and its own replies
+ * wake it.
  *
  * <p>A forwarded write passes the event loops up to six times, so it misses its deadline long
  * before the average request does. The bound therefore also falls, without a minimum, while an
  * iteration of a loop takes longer than a tick.
  *
  * <p>A <i>light</i> client causes less than half the work of the busiest one. Its requests wait
- * behind all open ones, here and on other nodes. So while there are light clients, or requests have
- * a limited wait, the bound falls as soon as the loops are late by milliseconds. Thread-safe.
+ * behind all requests in flight, here and on other nodes. So while there are light clients, or
+ * requests have a limited wait, the bound falls as soon as the loops are late by milliseconds.
+ * Thread-safe.
  */
 public final class OpenRequests {
-  /** A client's first open requests do not count. */
+  /** The number of a client's requests in flight that do not count against the bound. */
   static final int FREE_REQUESTS = 4;
 
-  /** The same for a light client, whose web request may have a pipeline. */
+  /** The number of uncounted requests of a light client, whose web request may use a pipeline. */
   static final int FREE_LIGHT_REQUESTS = 16;
 
-  /** Health checks and monitoring alone make fewer requests in a tick. */
+  /**
+   * The requests per tick that show light clients. Health checks and monitoring alone make fewer.
+   */
   private static final int MIN_LIGHT_REQUESTS = 3;
 
-  /** An iteration that takes longer delays light clients. */
+  /** An event loop counts as late beyond this time, because it then delays light clients. */
   static final long LATE_NANOS = 2_000_000;
 
-  /** A request that has started should end within about {@code max-request-wait}, too. */
+  /**
+   * A loop is also late beyond this fraction (1/n) of {@code max-request-wait}, because a request
+   * that has started should end within about that time, too.
+   */
   private static final int ITERATIONS_PER_WAIT = 8;
 
-  /** A request takes about as long as so many bytes of its arguments. */
+  /** The fixed weight of a request: it costs about as much as this many bytes of arguments. */
   static final long REQUEST_BYTES = 1 << 10;
 
-  /** What even a slow cluster answers in time, unless its event loops are late. */
+  /** The lowest bound while the event loops keep up: even a slow cluster answers this in time. */
   static final long MIN_BYTES = 256 << 10;
 
-  /** Enough to keep a fast cluster busy. */
+  /** The highest bound per event loop: enough to keep a fast cluster busy. */
   static final long BYTES_PER_LOOP = 2 << 20;
 
-  /** As much may be open as was answered in so many ticks. */
+  /** The bound is the work that the cluster answers in this number of ticks. */
   static final int TICKS_OF_WORK = 3;
 
-  /** A bound below the minimum grows by so much in each tick. */
+  /** How much a bound below the minimum grows in each tick. */
   static final long STEP_BYTES = 16 << 10;
 
   /**
-   * A client may have so many times what is still free, so busy clients get equal shares (Choudhury
-   * and Hahne's dynamic threshold). Otherwise each would keep what it had taken first.
+   * A client may have in flight this multiple of what is still free under the bound, so busy
+   * clients get equal shares (Choudhury and Hahne's dynamic threshold). Otherwise each would keep
+   * what it had taken first.
    */
   static final int SHARE_FACTOR = 8;
 
@@ -90,7 +97,7 @@ public final class OpenRequests {
   /** The work of the busiest client in the last tick. */
   private volatile long busiestBytes;
 
-  // Of the present tick. Estimates: threads may overwrite each other's updates.
+  // Values of the current tick. They are estimates: threads may overwrite each other's updates.
   private volatile long mostBytes;
   private volatile boolean hasRefused;
   private volatile boolean isLate;
@@ -112,7 +119,7 @@ public final class OpenRequests {
     this.maxBytes = loops.size() * BYTES_PER_LOOP;
   }
 
-  /** Adapts the bound; to be called ten times a second, by one thread. */
+  /** Adapts the bound; to be called ten times per second, by one thread. */
   @SuppressWarnings("NonAtomicVolatileUpdate") // only this thread changes the ticks
   public void tick() {
     long ended = endedBytes.get();
@@ -130,7 +137,10 @@ public final class OpenRequests {
     }
   }
 
-  /** The clients of all other nodes count as one. */
+  /**
+   * The commands forwarded to this node in the last tick if they are light, and otherwise 0. The
+   * clients of all other nodes count as one client.
+   */
   private long lightForwarded() {
     long before = forwardedAtTick;
     forwardedAtTick = forwarded.getAsLong();
@@ -168,7 +178,10 @@ public final class OpenRequests {
     }
   }
 
-  /** Whether a client may start another request beside so many, which count so many bytes. */
+  /**
+   * Whether a client with {@code openOfClient} requests in flight, which weigh {@code
+   * bytesOfClient}, may start another.
+   */
   boolean hasRoom(ClientWork client, int openOfClient, long bytesOfClient) {
     boolean hasRoom =
         openOfClient < client.freeRequests()
@@ -179,7 +192,10 @@ public final class OpenRequests {
     return hasRoom;
   }
 
-  /** Notes another request of a client with so many open ones; returns how many bytes it counts. */
+  /**
+   * Records a new request of a client with {@code openOfClient} requests in flight, and returns how
+   * many bytes it counts against the bound.
+   */
   long weigh(ClientWork client, Command command, int openOfClient) {
     long bytes = REQUEST_BYTES + command.sizeBytes();
     long now = ticks;
@@ -198,7 +214,9 @@ public final class OpenRequests {
     return openOfClient < client.freeRequests() ? 0 : bytes;
   }
 
-  /** Requests have started, or with a negative number ended. */
+  /**
+   * Adds the weight of requests that have started; a negative number is for ones that have ended.
+   */
   void changed(long byBytes) {
     (byBytes > 0 ? openedBytes : endedBytes).addAndGet(Math.abs(byBytes));
   }

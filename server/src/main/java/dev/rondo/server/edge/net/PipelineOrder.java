@@ -36,17 +36,17 @@ import org.jspecify.annotations.Nullable;
 public final class PipelineOrder {
   /** Which commands of a client take effect in order. */
   public enum Mode {
-    /** All: {@code pipeline-overlap no}. */
+    /** All commands: {@code pipeline-overlap no}. */
     STRICT,
-    /** All except single-key commands on different slots. */
+    /** All commands except single-key commands on different slots. */
     CONNECTION,
-    /** Those that share a slot: {@code cluster-pipeline-order slot}. */
+    /** Commands that share a slot: {@code cluster-pipeline-order slot}. */
     SLOT
   }
 
   private static final int MAX_QUEUED = 256;
 
-  /** A queued transaction is not counted in {@code node-memory}. */
+  /** Only small transactions are queued, because they do not count against {@code node-memory}. */
   private static final long MAX_QUEUED_TRANSACTION_BYTES = 16 << 10;
 
   private static final int MAX_QUEUED_TRANSACTION_COMMANDS = 64;
@@ -61,10 +61,10 @@ public final class PipelineOrder {
   private final Runnable whenReady;
   private int barriers;
 
-  /** Read once for each command, because the setting may change at any time. */
+  /** The mode, read once for each command, because the setting may change at any time. */
   private Mode present = Mode.CONNECTION;
 
-  // Of the last dispatch.
+  // The transaction and the queued command of the last dispatch, for begin().
   private @Nullable TransactionState executed;
   private @Nullable Open queued;
 
@@ -102,7 +102,10 @@ public final class PipelineOrder {
         : !command.is(CommandFlag.CONTROLS_TRANSACTION);
   }
 
-  /** A read is tracked when it is dispatched, so an earlier write would end its tracking. */
+  /**
+   * Whether a command may be queued. Those of a tracking client may not: a read is tracked when it
+   * is dispatched, so an earlier write would end its tracking.
+   */
   private boolean mayQueue(Command command) {
     return lanes.queuedCount() < MAX_QUEUED
         && session.caching().tracking() == null
@@ -110,7 +113,7 @@ public final class PipelineOrder {
   }
 
   /**
-   * Runs or queues a command. Unless that answers it, {@link #begin} must follow.
+   * Runs or queues a command. Unless the command is answered at once, {@link #begin} must follow.
    *
    * @param following the next command, if it has arrived
    * @param overlaps whether others are unanswered, which needs {@link #mayOverlap}
@@ -149,8 +152,8 @@ public final class PipelineOrder {
   }
 
   /**
-   * Whether a write can share a batch with the following one. Alone, it would keep the rest of its
-   * batch waiting for a round trip.
+   * Whether a write can share a batch with the following one. If it started alone, it would keep
+   * the rest of its batch waiting for a round trip.
    */
   private boolean beginsBatch(Open write, @Nullable Command following) {
     return following != null
@@ -168,7 +171,9 @@ public final class PipelineOrder {
         && mayQueue(command);
   }
 
-  /** The command of the last dispatch is not answered yet. */
+  /**
+   * Registers the command of the last dispatch as in flight, because it was not answered at once.
+   */
   public Open begin(Command command) {
     if (queued != null) {
       return queued;
@@ -186,7 +191,7 @@ public final class PipelineOrder {
     return open;
   }
 
-  /** A command is answered; {@link #startQueued} must follow. */
+  /** Removes a command that has been answered; {@link #startQueued} must follow. */
   public void end(Open open) {
     if (open == BARRIER) {
       barriers--;
@@ -209,7 +214,10 @@ public final class PipelineOrder {
     lanes.startQueued(gate);
   }
 
-  /** Whether every call of a command runs alone, whatever its arguments. EXEC may not. */
+  /**
+   * Whether every call of a command runs alone, whatever its arguments. EXEC is an exception if its
+   * transaction can be queued.
+   */
   static boolean isBarrier(CommandSpec spec) {
     return spec.keys().isEmpty()
         || spec.is(CommandFlag.WHOLE_KEYSPACE)
@@ -252,14 +260,14 @@ public final class PipelineOrder {
     return new Open(isOfSlot ? keys.get(0).slot() : Lanes.ALL_SLOTS, writes, null, false);
   }
 
-  /** None for a barrier. */
+  /** The keys of a command; none for a barrier. */
   private List<Key> keysOf(Command command) {
     return isBarrier(command.spec()) || !command.hasArity()
         ? List.of()
         : command.usedKeys(session.database());
   }
 
-  /** None if it contains a barrier. */
+  /** The keys of a transaction; none if it contains a barrier. */
   private List<Key> keysOf(TransactionState transaction) {
     List<Key> all = new ArrayList<>();
     for (byte[][] arguments : transaction.queue()) {
@@ -272,7 +280,11 @@ public final class PipelineOrder {
     return all;
   }
 
-  /** Whether another client may take what a command adds, and then look for earlier writes. */
+  /**
+   * Whether a command must wait for all earlier writes of its client. That holds for one that adds
+   * to a list, sorted set or stream: another client may take the element, and then expect to see
+   * those writes.
+   */
   private boolean handsOver(CommandSpec spec) {
     return switch (spec.group()) {
       case LIST, SORTED_SET, STREAM ->

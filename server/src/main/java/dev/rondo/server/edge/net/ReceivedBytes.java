@@ -71,7 +71,9 @@ final class ReceivedBytes {
     return next == null ? more() : next;
   }
 
-  /** The same with more bytes at the end; null when there are none. */
+  /**
+   * Appends the next waiting chunk to the bytes to decode, and returns them; null if none waits.
+   */
   @Nullable ByteBuf more() {
     ByteBuf chunk = later == null ? null : later.poll();
     if (chunk == null) {
@@ -90,8 +92,8 @@ final class ReceivedBytes {
   }
 
   /**
-   * Adds bytes to an incomplete request. Decoded bytes are dropped before, because requests need
-   * not end where received pieces do.
+   * Adds bytes to an incomplete request. Decoded bytes are dropped first, because requests need not
+   * end where received pieces do.
    */
   private ByteBuf join(ByteBuf part, ByteBuf more) {
     return ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(allocator, part.discardReadBytes(), more);
@@ -120,13 +122,13 @@ final class ReceivedBytes {
     return next == null && laterBytes == 0;
   }
 
-  /** How many bytes there are. */
+  /** The number of undecoded bytes. */
   long readableBytes() {
     ByteBuf first = next;
     return (first == null ? 0 : first.readableBytes()) + laterBytes;
   }
 
-  /** The memory they take outside the heap. */
+  /** The memory that the undecoded bytes take outside the heap. */
   long directBytes() {
     ByteBuf first = next;
     return first != null && first.isDirect() ? first.capacity() : 0;

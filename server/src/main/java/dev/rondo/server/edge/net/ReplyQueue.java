@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  * event loop.
  */
 final class ReplyQueue {
-  /** Longer replies that have to wait are put into buffers, which count their memory exactly. */
+  /**
+   * The longest encoded reply that waits without being copied. Longer ones are put into buffers,
+   * which count their memory exactly.
+   */
   private static final int MAX_UNCOPIED_BYTES = 8 << 10;
 
   /** Encoded replies that leave together. */
@@ -35,16 +38,16 @@ final class ReplyQueue {
     private boolean given;
     private @Nullable ReplyBuffer early;
 
-    /** Instead of that, a short reply that another node has encoded. */
+    /** A short reply that another node has encoded; used instead of {@link #early}. */
     private @Nullable Reply encoded;
 
     /** Whether the reply comes in parts. */
     private boolean streams;
 
-    /** Waits until its next part may follow. */
+    /** Called when the next part of the reply may follow. */
     private @Nullable Consumer<Boolean> nextPart;
 
-    /** Its reply is sent regardless of CLIENT REPLY. */
+    /** Makes the reply be sent regardless of CLIENT REPLY. */
     void unmute() {
       silent = false;
     }
@@ -142,7 +145,9 @@ final class ReplyQueue {
     return head != null && head.streams;
   }
 
-  /** Requests the next part of that reply, unless it was requested. */
+  /**
+   * Requests the next part of the reply that is being streamed, unless it was already requested.
+   */
   void requestPart() {
     continueStream(places.element(), true);
   }
@@ -156,9 +161,8 @@ final class ReplyQueue {
   }
 
   /**
-   * Writes a message that is not a reply, after the replies to all open requests. A command that
-   * waits for other clients has the last position; its reply is not waited for unless others are
-   * before it.
+   * Writes a message that is not a reply, after the replies to all requests in flight. A blocking
+   * command has the last position; its reply is not waited for unless others are before it.
    */
   void pushBehindReplies(Reply message) {
     if (places.isEmpty() || (session.blocked() && places.size() == 1)) {

@@ -47,7 +47,7 @@ final class ReplySender {
     return chunk;
   }
 
-  /** Subtracts them again: they are committed. */
+  /** Takes replies whose commit is done, and stops counting them as waiting for it. */
   void passGate(ReplyQueue.Chunk chunk) {
     chunksAtGate--;
     bytesAtGate -= chunk.buffer().readableBytes();
@@ -118,7 +118,7 @@ final class ReplySender {
     channel
         .writeAndFlush(Unpooled.EMPTY_BUFFER)
         .addListener(
-            // not at once: the channel still counts what it is about to forget
+            // in a later task, because the channel still counts the bytes that it has just sent
             sent ->
                 session
                     .connection()
@@ -151,12 +151,12 @@ final class ReplySender {
     return unsent.readableBytes() + bytesAtGate;
   }
 
-  /** What they take of the heap, at most. */
+  /** The most heap memory that the unsent replies take. */
   long heapBytes() {
     return unsent.arrayBytes() + bytesAtGate;
   }
 
-  /** What all of them take outside the heap, with those in the channel. */
+  /** The memory that the unsent replies take outside the heap, including those in the channel. */
   long directBytes() {
     return unsent.directBytes() + directBytesAtGate + bytesInChannel();
   }

@@ -34,8 +34,8 @@ final class RequestWaits {
   }
 
   /**
-   * The arrival of the bytes that are being read. A socket was readable when the loop polled, and
-   * has then waited for the requests of the sockets before it.
+   * The arrival time of the bytes that are being read: the time of the loop's poll. A socket was
+   * readable when the loop polled, and has then waited for the requests of the sockets before it.
    */
   long arrivalNanos() {
     if (!isReading) {

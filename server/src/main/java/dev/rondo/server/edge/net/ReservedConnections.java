@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Admits the command line beyond {@code maxclients}. It asks for that by beginning with an empty
- * request, which a node with room ignores, as Redis does. It must log in like any client.
+ * Admits the command-line tool beyond {@code maxclients}. The tool asks for that by beginning with
+ * an empty request, which a node with room ignores, as Redis does. It must log in like any client.
  *
  * <p>New connections displace the oldest, so idle ones cannot use up the reserve. Thread-safe.
  */
@@ -33,7 +33,8 @@ final class ReservedConnections {
   private final Set<Channel> admitted = new LinkedHashSet<>();
 
   /**
-   * Waits for the first bytes of a connection, and then runs one of the two on its event loop.
+   * Waits for the first bytes of a connection, and then runs {@code admit} or {@code refuse} on its
+   * event loop.
    *
    * @param admit adds the handler that gets the further bytes
    */

@@ -87,7 +87,7 @@ final class ServerSockets {
     }
   }
 
-  /** The permissions that the bits of chmod name: the lowest lets others execute. */
+  /** Converts the mode bits of chmod to permissions; the lowest bit lets others execute. */
   private static Set<PosixFilePermission> permissions(int bits) {
     Set<PosixFilePermission> permissions = EnumSet.noneOf(PosixFilePermission.class);
     PosixFilePermission[] all = PosixFilePermission.values();

@@ -8,15 +8,17 @@ public interface Traffic {
 
   void connected();
 
-  /** A client was rejected. */
+  /** Counts a client that was rejected. */
   void rejected();
 
-  /** A client is disconnected because of {@code client-query-buffer-limit}. */
+  /** Counts a client that is disconnected because of {@code client-query-buffer-limit}. */
   void queryLimitExceeded();
 
-  /** A client is disconnected because of {@code client-output-buffer-limit}. */
+  /** Counts a client that is disconnected because of {@code client-output-buffer-limit}. */
   void outputLimitExceeded();
 
-  /** A client is disconnected because too much waits for all clients together. */
+  /**
+   * Counts a client that is disconnected because the waiting data of all clients is at its limit.
+   */
   void evicted();
 }

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The invalidations that are on their way to the sockets of this node's clients. The reply to a
- * write waits for them, because its client may at once ask another one to read from its cache.
+ * write waits for them, because its client may at once ask another client to read from its cache.
  * Thread-safe.
  */
 public final class UnsentInvalidations {
@@ -17,7 +17,7 @@ public final class UnsentInvalidations {
     return sent;
   }
 
-  /** Completes when all that were added until now are sent. */
+  /** Completes when all invalidations that were added until now are sent. */
   CompletableFuture<Void> allSent() {
     return allSent;
   }

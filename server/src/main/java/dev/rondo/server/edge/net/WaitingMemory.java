@@ -69,7 +69,7 @@ public final class WaitingMemory implements HeapUse {
     }
   }
 
-  /** Records that requests which wait occupy so much more, or less, than they did. */
+  /** Adds to the memory of waiting requests; a negative number subtracts. */
   void changed(long byBytes) {
     heldBytes.addAndGet(byBytes);
   }
@@ -93,7 +93,7 @@ public final class WaitingMemory implements HeapUse {
     return heldBytes.get() < maxBytes - maxBytes / 8;
   }
 
-  /** Whether the bound is reached even without the connection for which so much waits. */
+  /** Whether the limit is reached even without the {@code ownBytes} of the calling connection. */
   boolean isFullWithout(long ownBytes) {
     return heldBytes.get() - ownBytes >= maxBytes;
   }
