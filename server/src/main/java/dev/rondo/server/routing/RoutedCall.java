@@ -177,7 +177,8 @@ sealed class RoutedCall permits RoutedBatch, RoutedTransaction {
           byte[] encoded = encode(reply);
           Answers.<Done>gather(
               ForwardedErrors.isError(encoded) ? List.of() : peers.state().liveOthers(),
-              (node, done) -> peers.insist(node, request(), Peers.NOTHING, () -> true, done),
+              (node, done) ->
+                  peers.sendUntilDeadline(node, request(), Peers.NOTHING, () -> true, done),
               answers -> deliver(encoded, out -> out.encoded(encoded), target));
         });
   }

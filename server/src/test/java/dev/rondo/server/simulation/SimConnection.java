@@ -46,7 +46,7 @@ final class SimConnection implements ClientConnection {
   private final class Request implements ReplyTarget {
     final Command command;
     final Consumer<Answer> answered;
-    Lanes.@Nullable Open place;
+    Lanes.@Nullable InFlightCommand place;
     boolean isDelivered;
 
     Request(String line, Consumer<Answer> answered) {

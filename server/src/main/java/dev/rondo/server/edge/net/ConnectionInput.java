@@ -395,7 +395,7 @@ final class ConnectionInput implements RequestSink {
     private boolean delivered;
     private boolean always;
     private ReplyQueue.@Nullable Place place;
-    private Lanes.@Nullable Open open;
+    private Lanes.@Nullable InFlightCommand open;
     private long weight;
 
     /** See {@link CommitGate#failures}. */

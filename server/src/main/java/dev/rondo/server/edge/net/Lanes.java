@@ -34,7 +34,7 @@ public final class Lanes {
   private static final int MAX_BATCH = 64;
 
   /** A command that has been dispatched and is not answered yet. */
-  public static final class Open {
+  public static final class InFlightCommand {
     final int lane;
     private final boolean writes;
     private final @Nullable Key key;
@@ -48,7 +48,7 @@ public final class Lanes {
      * @param key the key of a single-key command; null for others
      * @param followsWrites whether the command also waits for the earlier writes of other lanes
      */
-    Open(int lane, boolean writes, @Nullable Key key, boolean followsWrites) {
+    InFlightCommand(int lane, boolean writes, @Nullable Key key, boolean followsWrites) {
       this.lane = lane;
       this.writes = writes;
       this.key = key;
@@ -67,7 +67,7 @@ public final class Lanes {
      * Whether two commands may share a batch. Single-key commands may only if they have the same
      * key, because the batch is then a single write.
      */
-    boolean mayShareBatchWith(Open other) {
+    boolean mayShareBatchWith(InFlightCommand other) {
       return lane == other.lane && Objects.equals(key, other.key);
     }
 
@@ -87,7 +87,7 @@ public final class Lanes {
   }
 
   private static final class Lane {
-    final Deque<Open> queue = new ArrayDeque<>(0);
+    final Deque<InFlightCommand> queue = new ArrayDeque<>(0);
     int running;
     boolean runsSingleWrites;
     int lastLength = 1;
@@ -114,12 +114,12 @@ public final class Lanes {
   private final Set<Key> writtenKeys = new HashSet<>();
 
   // All commands, and the writes, in the client's order. Each queue begins with an unanswered one.
-  private final Deque<Open> all = new ArrayDeque<>(0);
-  private final Deque<Open> writes = new ArrayDeque<>(0);
+  private final Deque<InFlightCommand> all = new ArrayDeque<>(0);
+  private final Deque<InFlightCommand> writes = new ArrayDeque<>(0);
 
   /** The heads of queues whose wait has ended. */
-  private final NavigableSet<Open> ready =
-      new TreeSet<>(Comparator.comparingLong(open -> open.number));
+  private final NavigableSet<InFlightCommand> ready =
+      new TreeSet<>(Comparator.comparingLong(inFlight -> inFlight.number));
 
   private long added;
   private int queuedCount;
@@ -148,13 +148,13 @@ public final class Lanes {
   }
 
   /** Whether the client's next command need not be queued. */
-  boolean mayStart(Open next) {
+  boolean mayStart(InFlightCommand next) {
     Lane lane = lanes.get(next.lane);
     return (lane == null || (lane.queue.isEmpty() && hasRoom(lane, next)))
         && hasNoWritesToFollow(next);
   }
 
-  private boolean hasRoom(Lane lane, Open next) {
+  private boolean hasRoom(Lane lane, InFlightCommand next) {
     return lane.running == 0
         || (lane.runsSingleWrites
             && lane.refused == null
@@ -162,42 +162,42 @@ public final class Lanes {
             && !writtenKeys.contains(next.key));
   }
 
-  private boolean hasNoWritesToFollow(Open next) {
+  private boolean hasNoWritesToFollow(InFlightCommand next) {
     return !next.followsWrites || writes.isEmpty() || writes.peek() == next;
   }
 
   /** Adds a command that has started. */
-  void addRunning(Open open) {
-    run(add(open), open, 1);
+  void addRunning(InFlightCommand inFlight) {
+    run(add(inFlight), inFlight, 1);
   }
 
   /** Adds a command that waits, at least for the next {@link #startQueued}. */
-  void addQueued(Open open, CheckedCommand command) {
-    Lane lane = add(open);
+  void addQueued(InFlightCommand inFlight, CheckedCommand command) {
+    Lane lane = add(inFlight);
     if (lane.queue.isEmpty()) {
       lane.sinceNanos = nanoClock.getAsLong();
     }
-    open.queued = command;
-    lane.queue.add(open);
+    inFlight.queued = command;
+    lane.queue.add(inFlight);
     queuedCount++;
     wake(lane);
   }
 
-  private Lane add(Open open) {
-    open.number = added++;
-    all.add(open);
-    if (open.writes) {
-      writes.add(open);
+  private Lane add(InFlightCommand inFlight) {
+    inFlight.number = added++;
+    all.add(inFlight);
+    if (inFlight.writes) {
+      writes.add(inFlight);
     }
-    Lane lane = lanes.get(open.lane);
+    Lane lane = lanes.get(inFlight.lane);
     if (lane == null) {
       lane = new Lane();
-      lanes.put(open.lane, lane);
+      lanes.put(inFlight.lane, lane);
     }
     return lane;
   }
 
-  private void run(Lane lane, Open first, int length) {
+  private void run(Lane lane, InFlightCommand first, int length) {
     lane.running += length;
     lane.lastLength = length;
     lane.runsSingleWrites = length == 1 && first.isSingleWrite();
@@ -207,19 +207,19 @@ public final class Lanes {
   }
 
   /** Removes a command that has been answered. */
-  void end(Open open) {
-    open.isAnswered = true;
-    open.queued = null;
+  void end(InFlightCommand inFlight) {
+    inFlight.isAnswered = true;
+    inFlight.queued = null;
     dropAnswered(all);
     dropAnswered(writes);
-    Lane lane = laneOf(open);
+    Lane lane = laneOf(inFlight);
     if (lane.runsSingleWrites) {
-      writtenKeys.remove(open.key);
+      writtenKeys.remove(inFlight.key);
     }
     if (--lane.running == 0 && lane.queue.isEmpty()) {
-      lanes.remove(open.lane);
+      lanes.remove(inFlight.lane);
     }
-    lane.lastAnswered = Math.max(lane.lastAnswered, open.number);
+    lane.lastAnswered = Math.max(lane.lastAnswered, inFlight.number);
     retryOldest(lane);
     if (queuedCount > 0) {
       wake(lane);
@@ -234,12 +234,12 @@ public final class Lanes {
    * it. So it is retried only when the other running commands of its lane are answered or refused,
    * and not at all if a later one was answered.
    */
-  void beforeRetry(Open open, Consumer<Boolean> mayRetry) {
-    Lane lane = laneOf(open);
+  void beforeRetry(InFlightCommand inFlight, Consumer<Boolean> mayRetry) {
+    Lane lane = laneOf(inFlight);
     if (lane.refused == null) {
       lane.refused = new TreeMap<>();
     }
-    lane.refused.put(open.number, mayRetry);
+    lane.refused.put(inFlight.number, mayRetry);
     if (!lane.queue.isEmpty()) {
       ready.remove(lane.queue.element()); // the gate may have held it back
     }
@@ -256,18 +256,18 @@ public final class Lanes {
     }
   }
 
-  private static void dropAnswered(Deque<Open> commands) {
+  private static void dropAnswered(Deque<InFlightCommand> commands) {
     while (!commands.isEmpty() && commands.element().isAnswered) {
       commands.remove();
     }
   }
 
-  private Lane laneOf(Open open) {
-    return Objects.requireNonNull(lanes.get(open.lane));
+  private Lane laneOf(InFlightCommand inFlight) {
+    return Objects.requireNonNull(lanes.get(inFlight.lane));
   }
 
   private void wake(Lane lane) {
-    Open head = lane.queue.peek();
+    InFlightCommand head = lane.queue.peek();
     if (head != null && hasRoom(lane, head) && hasNoWritesToFollow(head)) {
       ready.add(head);
     }
@@ -303,7 +303,7 @@ public final class Lanes {
         candidates.size() == 1
             ? 1
             : batching.length(candidates, (nowNanos - lane.sinceNanos) / lane.lastLength);
-    Deque<Open> batch = new ArrayDeque<>(length);
+    Deque<InFlightCommand> batch = new ArrayDeque<>(length);
     while (batch.size() < length) {
       batch.add(lane.queue.remove());
     }
@@ -316,11 +316,11 @@ public final class Lanes {
   }
 
   private List<CheckedCommand> candidates(Lane lane) {
-    Open first = lane.queue.element();
+    InFlightCommand first = lane.queue.element();
     int limit = lane.running > 0 || first.runsAlone ? 1 : lane.maxLength;
     List<CheckedCommand> candidates = new ArrayList<>();
     long otherWrite = -1;
-    for (Open next : lane.queue) {
+    for (InFlightCommand next : lane.queue) {
       if (candidates.size() == limit || !first.mayShareBatchWith(next)) {
         break;
       }
@@ -336,7 +336,7 @@ public final class Lanes {
   }
 
   private long oldestWriteOutside(int lane) {
-    for (Open write : writes) {
+    for (InFlightCommand write : writes) {
       if (write.lane != lane && !write.isAnswered) {
         return write.number;
       }
@@ -347,9 +347,9 @@ public final class Lanes {
   /**
    * Returns the commands of a batch to the queue, except for the first {@code ran}, which have run.
    */
-  private void requeue(Lane lane, Deque<Open> batch, int ran) {
+  private void requeue(Lane lane, Deque<InFlightCommand> batch, int ran) {
     if (ran == 0) {
-      batch.forEach(open -> open.runsAlone = true);
+      batch.forEach(inFlight -> inFlight.runsAlone = true);
     } else {
       lane.lastLength = ran;
       lane.maxLength = Math.min(MAX_BATCH, 2 * ran);

@@ -7,7 +7,7 @@ import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.config.consistency.ConsistencyChoice;
-import dev.rondo.server.edge.net.Lanes.Open;
+import dev.rondo.server.edge.net.Lanes.InFlightCommand;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.TransactionState;
 import dev.rondo.storage.key.Key;
@@ -51,7 +51,8 @@ public final class PipelineOrder {
 
   private static final int MAX_QUEUED_TRANSACTION_COMMANDS = 64;
 
-  private static final Open BARRIER = new Open(Lanes.ALL_SLOTS, true, null, false);
+  private static final InFlightCommand BARRIER =
+      new InFlightCommand(Lanes.ALL_SLOTS, true, null, false);
 
   private final Session session;
   private final Dispatcher dispatcher;
@@ -66,7 +67,7 @@ public final class PipelineOrder {
 
   // The transaction and the queued command of the last dispatch, for begin().
   private @Nullable TransactionState executed;
-  private @Nullable Open queued;
+  private @Nullable InFlightCommand queued;
 
   /**
    * @param whenReady must call {@link #startQueued}
@@ -90,7 +91,7 @@ public final class PipelineOrder {
     if (onlyBuildsTransaction(command)) {
       return inCluster;
     }
-    Open next = classify(command, queueableTransaction());
+    InFlightCommand next = classify(command, queueableTransaction());
     return next != BARRIER
         && lanes.mayEnter(next.lane)
         && (lanes.mayStart(next) || mayQueue(command));
@@ -130,7 +131,7 @@ public final class PipelineOrder {
     if (repeated != null && !overlaps) {
       present = mode.get();
     }
-    Open next =
+    InFlightCommand next =
         (overlaps || repeated != null) && !onlyBuildsTransaction(command)
             ? classify(command, executed)
             : BARRIER;
@@ -155,7 +156,7 @@ public final class PipelineOrder {
    * Whether a write can share a batch with the following one. If it started alone, it would keep
    * the rest of its batch waiting for a round trip.
    */
-  private boolean beginsBatch(Open write, @Nullable Command following) {
+  private boolean beginsBatch(InFlightCommand write, @Nullable Command following) {
     return following != null
         && write != BARRIER
         && write.mayShareBatchWith(classify(following, null));
@@ -174,7 +175,7 @@ public final class PipelineOrder {
   /**
    * Registers the command of the last dispatch as in flight, because it was not answered at once.
    */
-  public Open begin(Command command) {
+  public InFlightCommand begin(Command command) {
     if (queued != null) {
       return queued;
     }
@@ -182,30 +183,30 @@ public final class PipelineOrder {
     if (lanes.isEmpty()) {
       present = mode.get();
     }
-    Open open = classify(command, executed);
-    if (open == BARRIER) {
+    InFlightCommand inFlight = classify(command, executed);
+    if (inFlight == BARRIER) {
       barriers++;
     } else {
-      lanes.addRunning(open);
+      lanes.addRunning(inFlight);
     }
-    return open;
+    return inFlight;
   }
 
   /** Removes a command that has been answered; {@link #startQueued} must follow. */
-  public void end(Open open) {
-    if (open == BARRIER) {
+  public void end(InFlightCommand inFlight) {
+    if (inFlight == BARRIER) {
       barriers--;
     } else {
-      lanes.end(open);
+      lanes.end(inFlight);
     }
   }
 
   /** See {@link ReplyTarget#beforeRetry}. */
-  public void beforeRetry(Open open, Consumer<Boolean> mayRetry) {
-    if (open == BARRIER) {
+  public void beforeRetry(InFlightCommand inFlight, Consumer<Boolean> mayRetry) {
+    if (inFlight == BARRIER) {
       mayRetry.accept(true);
     } else {
-      lanes.beforeRetry(open, mayRetry);
+      lanes.beforeRetry(inFlight, mayRetry);
     }
   }
 
@@ -237,7 +238,7 @@ public final class PipelineOrder {
         : null;
   }
 
-  private Open classify(Command command, @Nullable TransactionState transaction) {
+  private InFlightCommand classify(Command command, @Nullable TransactionState transaction) {
     CommandSpec spec = command.spec();
     if (transaction != null && spec.is(CommandFlag.ENDS_TRANSACTION)) {
       return atomic(keysOf(transaction), transaction.writes());
@@ -249,15 +250,16 @@ public final class PipelineOrder {
     Key key = keys.get(0);
     return present == Mode.STRICT
         ? BARRIER
-        : new Open(key.slot(), spec.changesData(), key, handsOver(spec));
+        : new InFlightCommand(key.slot(), spec.changesData(), key, followsEarlierWrites(spec));
   }
 
-  private Open atomic(List<Key> keys, boolean writes) {
+  private InFlightCommand atomic(List<Key> keys, boolean writes) {
     if (keys.isEmpty()) {
       return BARRIER;
     }
     boolean isOfSlot = inCluster && present == Mode.SLOT && !Key.areCrossSlot(keys);
-    return new Open(isOfSlot ? keys.get(0).slot() : Lanes.ALL_SLOTS, writes, null, false);
+    return new InFlightCommand(
+        isOfSlot ? keys.get(0).slot() : Lanes.ALL_SLOTS, writes, null, false);
   }
 
   /** The keys of a command; none for a barrier. */
@@ -285,7 +287,7 @@ public final class PipelineOrder {
    * to a list, sorted set or stream: another client may take the element, and then expect to see
    * those writes.
    */
-  private boolean handsOver(CommandSpec spec) {
+  private boolean followsEarlierWrites(CommandSpec spec) {
     return switch (spec.group()) {
       case LIST, SORTED_SET, STREAM ->
           inCluster && present != Mode.SLOT && spec.is(CommandFlag.DENYOOM);

@@ -105,7 +105,7 @@ public final class Peers {
    * Sends a request, and retries it until its deadline while the answer is still wanted. The
    * request may run twice.
    */
-  public <T> void insist(
+  public <T> void sendUntilDeadline(
       NodeId node,
       ForwardRequest request,
       Function<byte[], T> decoder,

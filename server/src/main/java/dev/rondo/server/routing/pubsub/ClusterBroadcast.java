@@ -75,7 +75,7 @@ final class ClusterBroadcast implements Broadcast {
     Answers.<Map<String, Long>>gather(
         state.liveOthers(),
         (node, one) ->
-            peers.insist(
+            peers.sendUntilDeadline(
                 node, request, ForwardReplyCodec::decodeCounts, () -> state.isLive(node), one),
         answers -> addUp(answers, done));
   }

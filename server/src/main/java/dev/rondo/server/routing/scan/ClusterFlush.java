@@ -27,7 +27,8 @@ record ClusterFlush(Peers peers, FanOutKeyspace.Flusher flusher) {
     Answers.<Done>gather(
         others,
         (node, one) ->
-            peers.insist(node, new ForwardRequest.AwaitUnpaused(), Peers.NOTHING, () -> true, one),
+            peers.sendUntilDeadline(
+                node, new ForwardRequest.AwaitUnpaused(), Peers.NOTHING, () -> true, one),
         answers ->
             answers.failures().keySet().stream()
                 .findFirst()

@@ -72,7 +72,7 @@ final class LanesTest implements CommandRouting, Batching {
 
   private final class Request implements ReplyTarget {
     final int index = replies.size();
-    Lanes.@Nullable Open open;
+    Lanes.@Nullable InFlightCommand open;
 
     @Override
     public void deliver(Reply reply) {
