@@ -37,7 +37,7 @@ public final class ClusterMeters {
         transactions,
         "commits",
         TransactionCounts::commits,
-        "Transactions that were committed with marks.");
+        "Transactions that were committed with write intents.");
     count(
         registry,
         transactions,
@@ -55,7 +55,7 @@ public final class ClusterMeters {
         transactions,
         "resolved",
         TransactionCounts::resolved,
-        "Marks of transactions that were ended without their executor.");
+        "Write intents that were resolved without their executor.");
   }
 
   private static void count(
