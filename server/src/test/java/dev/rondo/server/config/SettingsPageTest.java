@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +29,13 @@ class SettingsPageTest {
       Each setting can be a flag (`--port 7000`), an environment variable (`RONDO_PORT=7000`) or a line of the config
       file (`port 7000`). Flags override environment variables, which override the file. Settings that are marked *live*
       can be changed at runtime with `CONFIG SET`. `rondo config --defaults` prints this list as a config file.
+
+      Unless its values are listed, a setting takes `yes` or `no`, a text, a number that is not negative, or a size in bytes such as `1048576`, `512mb` or `1gb`.
       """;
+
+  private static final String SIZES = "bytes, such as 1048576, 512mb or 1gb";
+  private static final Set<String> USUAL_VALUES =
+      Set.of("yes | no", "any text", "0..2147483647", "0 or more", SIZES);
 
   private record Section(String title, List<Setting<?>> settings) {}
 
@@ -68,8 +75,7 @@ class SettingsPageTest {
             new Section("Monitoring", MonitoringSettings.ALL),
             new Section("Process", ProcessSettings.ALL))) {
       page.append("\n## " + section.title() + "\n\n");
-      page.append(
-          "| setting | default | live | description | allowed values |\n| --- | --- | --- | --- | --- |\n");
+      page.append("| setting | default | description |\n| --- | --- | --- |\n");
       for (Setting<?> setting : section.settings()) {
         if (unlisted.remove(setting)) {
           page.append(row(setting));
@@ -79,18 +85,18 @@ class SettingsPageTest {
     assertThat(unlisted).as("settings without a section").isEmpty();
     page.append(
         "\n## Ignored settings\n\nThese Redis settings are accepted so that an existing redis.conf works, but they have no effect.\n\n");
-    page.append("| reason | settings |\n| --- | --- |\n");
     ignored.stream()
         .map(Setting::ignoredBecause)
         .distinct()
         .forEach(
             why ->
                 page.append(
-                    cells(
-                        String.valueOf(why),
-                        names(
-                            ignored.stream()
-                                .filter(each -> Objects.equals(why, each.ignoredBecause()))))));
+                    "- %s: %s\n"
+                        .formatted(
+                            names(
+                                ignored.stream()
+                                    .filter(each -> Objects.equals(why, each.ignoredBecause()))),
+                            why)));
     page.append(
         "\n## Unsupported settings\n\nRondo does not have these Redis features, and rejects any value other than the default.\n\n");
     return page + names(Settings.refused().stream()) + "\n";
@@ -101,9 +107,21 @@ class SettingsPageTest {
     return cells(
         names(Stream.of(setting)),
         byDefault.isEmpty() ? "" : "`" + byDefault + "`",
-        setting.isChangeable() ? "live" : "",
-        plain(setting.help()),
-        plain(setting.type().allowed()));
+        plain(setting.help() + values(setting)) + (setting.isChangeable() ? " *Live.*" : ""));
+  }
+
+  /** Returns the allowed values as a sentence, unless the introduction covers them. */
+  private static String values(Setting<?> setting) {
+    String allowed = setting.type().allowed();
+    if (USUAL_VALUES.contains(allowed)) {
+      return "";
+    }
+    return " Values: "
+        + allowed
+            .replace(SIZES + ", ", "")
+            .replace(" | ", ", ")
+            .replaceFirst("^(\\d+)\\.\\.2147483647$", "$1 or more")
+        + ".";
   }
 
   private static String names(Stream<Setting<?>> settings) {

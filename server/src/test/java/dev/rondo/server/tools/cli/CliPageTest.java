@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -35,9 +36,8 @@ class CliPageTest {
       [SETTINGS.md](SETTINGS.md), and the [tutorial](../using/TUTORIAL.md) shows several commands with their output.
 
       Unless a command lists its own exit statuses, it exits with 0 on success, 1 on failure, and 2 if the command line is invalid.
+      With `--json`, a command prints its result as one line of JSON.
 
-      | command | description |
-      | --- | --- |
       """;
 
   private static final String CONNECTION_OPTIONS =
@@ -45,8 +45,13 @@ class CliPageTest {
 
       ## Connection options
 
-      Commands that connect to a node accept these options.
+      Commands that connect to a node accept these options, shown as `[CONNECTION]` below.
       """;
+
+  private static final String JSON = item("`--json`", "Prints the result as one line of JSON.");
+
+  /** A command that shares this many options with an earlier one refers to that. */
+  private static final int MIN_SHARED = 3;
 
   private final CommandLine root =
       RondoCli.create(
@@ -55,8 +60,8 @@ class CliPageTest {
           },
           Map.of());
 
-  private final List<String> connectionRows =
-      rows(CommandSpec.forAnnotatedObject(new NodeOptions()));
+  private final List<String> connectionItems =
+      items(CommandSpec.forAnnotatedObject(new NodeOptions()));
 
   @Test
   void thePageIsUpToDate() throws IOException {
@@ -75,11 +80,14 @@ class CliPageTest {
   }
 
   private String page() {
+    Map<String, CommandSpec> firstUses = new HashMap<>();
+    subcommands(root)
+        .forEach(each -> items(each).forEach(item -> firstUses.putIfAbsent(item, each)));
     return INTRODUCTION
-        + subcommands(root).map(CliPageTest::indexRow).collect(joining())
+        + subcommands(root).map(CliPageTest::link).collect(joining(", ", "The commands: ", ".\n"))
         + CONNECTION_OPTIONS
-        + table("argument", connectionRows)
-        + subcommands(root).map(this::section).collect(joining());
+        + list(connectionItems)
+        + subcommands(root).map(each -> section(each, firstUses)).collect(joining());
   }
 
   private static Stream<CommandSpec> subcommands(CommandLine parent) {
@@ -88,40 +96,60 @@ class CliPageTest {
         .flatMap(each -> Stream.concat(Stream.of(each.getCommandSpec()), subcommands(each)));
   }
 
-  private static String indexRow(CommandSpec command) {
+  private static String link(CommandSpec command) {
     String name = command.qualifiedName();
-    return row("[`" + name + "`](#" + name.replace(' ', '-') + ")", paragraphs(command).get(0));
+    return "[`" + name.substring("rondo ".length()) + "`](#" + name.replace(' ', '-') + ")";
   }
 
-  private String section(CommandSpec command) {
-    StringBuilder text = new StringBuilder("\n## " + command.qualifiedName() + "\n");
-    text.append("\n```\n" + synopsis(command) + "\n```\n");
-    paragraphs(command).forEach(paragraph -> text.append("\n" + plain(paragraph) + "\n"));
-    List<String> rows = new ArrayList<>(rows(command));
-    boolean connects = rows.containsAll(connectionRows) && rows.removeAll(connectionRows);
-    text.append(table("argument", rows));
-    if (connects) {
-      text.append("\nThis command accepts the [connection options](#connection-options).\n");
-    }
+  private String section(CommandSpec command, Map<String, CommandSpec> firstUses) {
+    List<String> items = new ArrayList<>(items(command));
+    boolean connects = items.containsAll(connectionItems) && items.removeAll(connectionItems);
+    boolean printsJson = items.remove(JSON);
+    String synopsis =
+        synopsis(command, items)
+            + (printsJson ? " [--json]" : "")
+            + (connects ? " [CONNECTION]" : "");
     List<String> statuses = new ArrayList<>();
-    command.usageMessage().exitCodeList().forEach((code, why) -> statuses.add(row(code, why)));
-    return text + table("exit status", statuses);
+    command.usageMessage().exitCodeList().forEach((code, why) -> statuses.add(item(code, why)));
+    return "\n## %s\n\n`%s`\n\n%s\n"
+            .formatted(command.qualifiedName(), synopsis, plain(description(command)))
+        + list(withReferences(command, items, firstUses))
+        + (statuses.isEmpty() ? "" : "\nExit statuses:\n" + list(statuses));
   }
 
-  private static List<String> paragraphs(CommandSpec command) {
+  /** Replaces the options that an earlier command has, too, with a reference to that command. */
+  private static List<String> withReferences(
+      CommandSpec command, List<String> items, Map<String, CommandSpec> firstUses) {
+    List<String> result = new ArrayList<>(items);
+    for (CommandSpec first : items.stream().map(firstUses::get).distinct().toList()) {
+      List<String> shared =
+          items.stream().filter(item -> first.equals(firstUses.get(item))).toList();
+      if (!first.equals(command) && shared.size() >= MIN_SHARED) {
+        result.removeAll(shared);
+        String labels =
+            shared.stream()
+                .map(item -> item.substring(2, item.indexOf("`: ") + 1))
+                .collect(joining(", "));
+        result.add(item(labels, "As for " + link(first) + "."));
+      }
+    }
+    return result;
+  }
+
+  private static String description(CommandSpec command) {
     UsageMessageSpec usage = command.usageMessage();
     return Stream.concat(Stream.of(usage.header()), Stream.of(usage.description()))
         .map(line -> line.replace("%n", "").strip())
-        .toList();
+        .collect(joining(" "));
   }
 
-  private static String synopsis(CommandSpec command) {
+  private static String synopsis(CommandSpec command, List<String> ownItems) {
     String[] custom = command.usageMessage().customSynopsis();
     if (custom.length > 0) {
-      return String.join("\n", custom);
+      return String.join(" ", custom);
     }
     List<String> words = new ArrayList<>(List.of(command.qualifiedName()));
-    if (arguments(command).anyMatch(each -> each.isOption() && !each.required())) {
+    if (ownItems.stream().anyMatch(item -> item.startsWith("- `--"))) {
       words.add("[OPTIONS]");
     }
     arguments(command)
@@ -145,20 +173,18 @@ class CliPageTest {
     return argument.paramLabel() + (argument.isMultiValue() ? "..." : "");
   }
 
-  private static List<String> rows(CommandSpec command) {
+  private static List<String> items(CommandSpec command) {
     return arguments(command)
-        .map(each -> row("`" + label(each) + "`", String.join(" ", each.description())))
+        .map(each -> item("`" + label(each) + "`", String.join(" ", each.description())))
         .toList();
   }
 
-  private static String table(String title, List<String> rows) {
-    return rows.isEmpty()
-        ? ""
-        : "\n" + row(title, "description") + "| --- | --- |\n" + String.join("", rows);
+  private static String list(List<String> items) {
+    return items.isEmpty() ? "" : "\n" + String.join("", items);
   }
 
-  private static String row(String name, String description) {
-    return "| " + name + " | " + plain(description) + " |\n";
+  private static String item(String name, String description) {
+    return "- " + name + ": " + plain(description) + "\n";
   }
 
   /** Text that Markdown leaves as it is. */
