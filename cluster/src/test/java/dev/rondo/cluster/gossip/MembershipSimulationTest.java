@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
-/** What the cluster promises, each under many seeds. */
+/**
+ * What the cluster promises, each under many seeds. Gossip alone finds new, failed and returning
+ * members.
+ */
 final class MembershipSimulationTest {
   private static final LinkQuality CALM =
       new LinkQuality(Duration.ofNanos(100_000), Duration.ofMillis(20), 0.01, 0.01);

@@ -13,7 +13,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What a request does that needs a node which does not answer. */
+/**
+ * What a request does that needs a node which does not answer. A busy machine fails no request, and
+ * a lost one is reported at once.
+ */
 final class AbsenceSimulationTest {
   private long commands;
 

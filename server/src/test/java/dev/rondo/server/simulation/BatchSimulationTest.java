@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Pipelines, whose commands share batches, while connections and nodes fail. */
+/**
+ * Pipelines, whose commands share batches, while connections and nodes fail. Pipelines keep their
+ * order, no command runs twice, and a crash with deferred records loses no write.
+ */
 final class BatchSimulationTest {
   private static final int CLIENTS = 6;
   private static final int KEYS = Effort.of(15, 40);

@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Seeds that start without a ring, and clusters that meet. */
+/**
+ * Seeds that start without a ring, and clusters that meet. A seed that lost its disk replaces no
+ * ring, its deletions survive, and clusters that meet keep their data.
+ */
 final class BootstrapSimulationTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

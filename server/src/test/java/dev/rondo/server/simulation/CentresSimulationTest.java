@@ -14,7 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Two data centres of three nodes each, with 50 ms between them, there and back. */
+/**
+ * Two data centres of three nodes each, with 50 ms between them, there and back. The LOCAL levels
+ * never wait for the other one, are exact in their own, and survive a partition of minutes.
+ * EACH_QUORUM survives the loss of a data centre.
+ */
 final class CentresSimulationTest {
   private static final String EAST = "east";
   private static final String WEST = "west";

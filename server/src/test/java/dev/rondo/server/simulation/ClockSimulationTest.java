@@ -16,7 +16,10 @@ import java.util.function.BiConsumer;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.Test;
 
-/** Sessions of half an hour, on machines of which one has a clock that is hours off. */
+/**
+ * Sessions of half an hour, on machines of which one has a clock that is hours off. That clock
+ * neither hides nor shortens sessions, and all nodes name it.
+ */
 final class ClockSimulationTest {
   private static final Workload WRITING =
       new Workload(List.of(Kind.SET_EX), SimClient.keys("session", 40), SimClient.thinking(30));

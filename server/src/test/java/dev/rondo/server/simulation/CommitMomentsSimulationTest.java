@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 /**
  * A fault strikes each part of a transaction after each of its messages. Transactions on keys of
  * their own begin one hop apart, so one fault meets all their moments. The node A is harmed.
+ * Afterwards all keys can be read within 1.6 s, and no write intent stays.
  */
 final class CommitMomentsSimulationTest {
   /** More hops than any of the transactions takes. */

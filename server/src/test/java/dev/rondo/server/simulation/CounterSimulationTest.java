@@ -13,7 +13,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Counters in whole clusters: {@code cluster/REGIONS.md}, "Counters". */
+/**
+ * Counters in whole clusters: {@code cluster/REGIONS.md}, "Counters". Each increment counts once
+ * through partitions, failovers and repair.
+ */
 final class CounterSimulationTest {
   private static final Duration STORM = Duration.ofSeconds(6);
   private static final Level LOCAL = Level.Named.LOCAL_QUORUM;

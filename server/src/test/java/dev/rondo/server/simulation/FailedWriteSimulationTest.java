@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A failed write of a former leaseholder turns up late. A, B and C are the replicas of a key with
- * the value 1. A holds the lease, and has not seen that B wrote 2 when it held it.
+ * the value 1. A holds the lease, and has not seen that B wrote 2 when it held it. All readers must
+ * see that write, or none.
  */
 final class FailedWriteSimulationTest {
   private static final Key ONE = new Key(0, SimCommand.bytes("{k}1"));

@@ -26,7 +26,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Lost nodes are forgotten: a plan fills the new replicas before they count. */
+/**
+ * Lost nodes are forgotten: a plan fills the new replicas before they count. No write that a
+ * survivor has is lost, also without a majority and during other plans.
+ */
 final class ForgetSimulationTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int SESSIONS = 8;

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Forwarded reads whose leaseholder is late. */
+/**
+ * Forwarded reads whose leaseholder is late. A late reply overtakes its hedge, and an expired read
+ * never reaches the disk.
+ */
 final class LateReadSimulationTest {
   /** So long that the store keeps it apart from the cached head of its row. */
   private static final String VALUE = "v".repeat(300);

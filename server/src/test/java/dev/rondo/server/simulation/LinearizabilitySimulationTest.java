@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * At QUORUM, a cluster should look like a single Redis server as long as each slot has a majority
- * of its replicas.
+ * of its replicas. QUORUM is checked with one fault at a time, and SERIAL with several.
  */
 final class LinearizabilitySimulationTest {
   private static final Duration STORM = Duration.ofSeconds(Effort.of(6, 10));

@@ -17,7 +17,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Requests of the whole cluster, on keys that regions write at LOCAL_QUORUM. */
+/**
+ * Requests of the whole cluster, on keys that regions write at LOCAL_QUORUM. EACH_QUORUM sees LOCAL
+ * writes behind a backlog, and LOCAL writes and transactions of the cluster neither delay nor undo
+ * each other.
+ */
 final class MixedLevelsSimulationTest {
   private static final Level LOCAL = Level.Named.LOCAL_QUORUM;
   private static final Level EACH = Level.Named.EACH_QUORUM;

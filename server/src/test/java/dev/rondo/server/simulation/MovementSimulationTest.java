@@ -31,7 +31,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Slots that move while clients go on: nodes that join, leave, are replaced and weighed anew. */
+/**
+ * Slots that move while clients go on: nodes that join, leave, are replaced and weighed anew. No
+ * write is lost, also with crashes and cancellations.
+ */
 final class MovementSimulationTest {
   private static final Duration MOVED_WITHIN = Duration.ofSeconds(60);
 

@@ -23,7 +23,10 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
-/** What whole nodes promise together, each under many seeds. */
+/**
+ * What whole nodes promise together, each under many seeds. Acknowledged writes survive faults,
+ * quorum reads never go back, and nodes form one ring in any order.
+ */
 final class NodeSimulationTest {
   private static final Duration STORM = Duration.ofSeconds(Effort.of(6, 10));
 

@@ -14,7 +14,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node whose disk went back in time does not count until it has merged the other replicas. */
+/**
+ * A node whose disk went back in time does not count until it has merged the other replicas. A
+ * write survives a power failure if any replica kept it, and an old disk brings back nothing that
+ * was deleted.
+ */
 final class RecoverySimulationTest {
   private static final int KEYS = 12;
   private static final Duration SECONDS = Duration.ofSeconds(8);

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The promises of {@code cluster/REGIONS.md}. The seed chooses the layout, the settings, and a
- * sequence of disasters. Each region's own keys must behave as on one server all the time.
+ * sequence of disasters. Each region's own keys must behave as on one server all the time. Every
+ * read must respect the reported lags.
  */
 final class RegionSimulationTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -14,7 +14,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Transactions that use a large collection of another node. */
+/**
+ * Transactions that use a large collection of another node. They see one version of it, and fetch
+ * only the pages that they need.
+ */
 final class RemoteCollectionSimulationTest {
   private static final int BATCH = 500;
 

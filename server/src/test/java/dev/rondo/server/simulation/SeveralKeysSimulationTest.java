@@ -12,7 +12,10 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Commands and transactions on several keys beside plain ones are strictly serializable. */
+/**
+ * Commands and transactions on several keys beside plain ones are strictly serializable. That holds
+ * under faults and while slots move.
+ */
 final class SeveralKeysSimulationTest {
   private static final Duration STORM = Duration.ofSeconds(Effort.of(6, 8));
 

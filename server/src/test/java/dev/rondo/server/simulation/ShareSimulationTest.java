@@ -23,7 +23,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nodes that start, stop or are slow, and the leases that they hold meanwhile. */
+/**
+ * Nodes that start, stop or are slow, and the leases that they hold meanwhile. Lease shares
+ * converge, every slot gets a leaseholder, and histories are linearizable.
+ */
 final class ShareSimulationTest {
   private static final Duration FAILOVER = Duration.ofSeconds(1);
 

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Concurrent transactions share commits and the writes of transaction tables, and each stays whole.
+ * Busy keys cause no convoy. Each member of a group runs exactly once, or at most once after {@code
+ * TIMEOUT}.
  */
 final class SharedCommitSimulationTest {
   private static final int CLIENTS = 48;

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A slow batch commits the members that have run, and the others follow. */
+/**
+ * A slow batch commits the members that have run, and the others follow. Its retry undoes no other
+ * write.
+ */
 final class SlowBatchSimulationTest {
   private static final int MEMBERS = 8;
   private static final String TRANSFER = "MULTI; INCR %1$s; INCR %1$s; EXEC";

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Transactions over 1 to 5 slots, in a cluster that keeps all slots together, are as isolated as on
- * a single server: no client sees a part of one, and they have the effect of one order.
+ * a single server: no client sees a part of one, and they have the effect of one order. That also
+ * holds while {@code cluster-keep-together} changes.
  */
 final class TransactionSimulationTest {
   private static final Duration STORM = Duration.ofSeconds(Effort.of(6, 10));

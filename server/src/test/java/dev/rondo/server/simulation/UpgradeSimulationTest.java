@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * When the cluster version rises. The older nodes have today's code, and report an older version.
+ * The cluster version rises only when all nodes are upgraded.
  */
 final class UpgradeSimulationTest {
   private static final Duration LIMIT = Duration.ofSeconds(40);

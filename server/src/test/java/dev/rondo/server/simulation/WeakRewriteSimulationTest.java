@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Five nodes, three replicas. The leaseholder loses its majority while leased writes are in flight.
+ * These writes survive on fallback nodes.
  */
 final class WeakRewriteSimulationTest {
   private static final int SLOT = new Key(0, SimCommand.bytes("{k}")).slot();
