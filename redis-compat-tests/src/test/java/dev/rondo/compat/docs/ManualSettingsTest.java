@@ -35,7 +35,7 @@ class ManualSettingsTest {
   private static final Pattern VARIABLE =
       Pattern.compile("\\b(RONDO_[A-Z0-9_]*[A-Z0-9])\\b(?:=(?:\"([^\"]*)\"|([^\\s`]+)))?");
   private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```\\w*\\n(.*?)^ *```$");
-  private static final Pattern SETTING = Pattern.compile("(?m)^\\| `([a-z0-9-]+)`");
+  private static final Pattern SETTING = Pattern.compile("(?m)^- `([a-z0-9-]+)`");
   private static final Pattern PID = Pattern.compile("(?m)^rondo ready on .*pid (\\d+)\\)$");
 
   /** For variables that the manual names without a value. All others get a word. */

@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -30,7 +29,7 @@ class SettingsPageTest {
       file (`port 7000`). Flags override environment variables, which override the file. Settings that are marked *live*
       can be changed at runtime with `CONFIG SET`. `rondo config --defaults` prints this list as a config file.
 
-      Unless its values are listed, a setting takes `yes` or `no`, a text, a number that is not negative, or a size in bytes such as `1048576`, `512mb` or `1gb`.
+      Defaults are in parentheses. Unless its values are listed, a setting takes `yes` or `no`, a text, a number that is not negative, or a size in bytes such as `1048576`, `512mb` or `1gb`.
       """;
 
   private static final String SIZES = "bytes, such as 1048576, 512mb or 1gb";
@@ -75,39 +74,29 @@ class SettingsPageTest {
             new Section("Monitoring", MonitoringSettings.ALL),
             new Section("Process", ProcessSettings.ALL))) {
       page.append("\n## " + section.title() + "\n\n");
-      page.append("| setting | default | description |\n| --- | --- | --- |\n");
       for (Setting<?> setting : section.settings()) {
         if (unlisted.remove(setting)) {
-          page.append(row(setting));
+          page.append(item(setting));
         }
       }
     }
     assertThat(unlisted).as("settings without a section").isEmpty();
     page.append(
-        "\n## Ignored settings\n\nThese Redis settings are accepted so that an existing redis.conf works, but they have no effect.\n\n");
-    ignored.stream()
-        .map(Setting::ignoredBecause)
-        .distinct()
-        .forEach(
-            why ->
-                page.append(
-                    "- %s: %s\n"
-                        .formatted(
-                            names(
-                                ignored.stream()
-                                    .filter(each -> Objects.equals(why, each.ignoredBecause()))),
-                            why)));
+        "\n## Ignored settings\n\nThese Redis settings are accepted so that an existing redis.conf works, but they have no effect. If you set one, the node logs the reason.\n\n");
+    page.append(names(ignored.stream()) + "\n");
     page.append(
         "\n## Unsupported settings\n\nRondo does not have these Redis features, and rejects any value other than the default.\n\n");
     return page + names(Settings.refused().stream()) + "\n";
   }
 
-  private static String row(Setting<?> setting) {
+  private static String item(Setting<?> setting) {
     String byDefault = setting.documentedDefault();
-    return cells(
-        names(Stream.of(setting)),
-        byDefault.isEmpty() ? "" : "`" + byDefault + "`",
-        plain(setting.help() + values(setting)) + (setting.isChangeable() ? " *Live.*" : ""));
+    return "- %s%s: %s%s\n"
+        .formatted(
+            names(Stream.of(setting)),
+            byDefault.isEmpty() ? "" : " (`" + byDefault + "`)",
+            plain(setting.help() + values(setting)),
+            setting.isChangeable() ? " *Live.*" : "");
   }
 
   /** Returns the allowed values as a sentence, unless the introduction covers them. */
@@ -134,9 +123,5 @@ class SettingsPageTest {
   /** Text that Markdown leaves as it is. */
   private static String plain(String text) {
     return text.replaceAll("[*<|$]", "\\\\$0");
-  }
-
-  private static String cells(String... cells) {
-    return "| " + String.join(" | ", cells) + " |\n";
   }
 }
