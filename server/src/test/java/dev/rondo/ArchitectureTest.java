@@ -51,7 +51,7 @@ final class ArchitectureTest {
   private static final String ROCKSDB = "dev.rondo.storage.table..";
   private static final String CLUSTER = "dev.rondo.cluster..";
   private static final String TLS = "dev.rondo.server.edge.tls..";
-  private static final String CLUSTER_NETTY = "dev.rondo.cluster.netty..";
+  private static final String CLUSTER_NETTY = "dev.rondo.cluster.network.netty..";
   private static final String MAIN = "dev.rondo.server";
   private static final String SERVER = "dev.rondo.server..";
   private static final String SERVER_NET = "dev.rondo.server.edge.net..";
@@ -62,6 +62,13 @@ final class ArchitectureTest {
 
   /** Packages of the server that only hold other packages. */
   private static final Set<String> GROUPS = Set.of("redis", "edge", "keyspace", "admin", "tools");
+
+  /** Packages of the cluster that only hold other packages. */
+  private static final Set<String> CLUSTER_GROUPS =
+      Set.of("membership", "placement", "request", "data", "repair", "network");
+
+  /** Like the module's root package, it is open to all packages of the cluster. */
+  private static final String CLUSTER_ASYNC = "dev.rondo.cluster.async";
 
   /** The server's layers, the highest first. Packages in the same layer do not use each other. */
   private static final List<List<String>> SERVER_LAYERS =
@@ -151,7 +158,7 @@ final class ArchitectureTest {
   /** So nothing in the module uses {@code node}, which connects all its parts. */
   @ArchTest
   static final ArchRule clusterHasNoCycles =
-      slices().matching("dev.rondo.cluster.(*)..").should().beFreeOfCycles();
+      slices().matching("dev.rondo.cluster.(**)").should().beFreeOfCycles();
 
   /** The tools' client speaks to servers through Netty's Redis codec. */
   @ArchTest
@@ -258,6 +265,7 @@ final class ArchitectureTest {
                 .filter(
                     other ->
                         !other.equals(user)
+                            && !other.getName().equals(CLUSTER_ASYNC)
                             && !allowed.contains(" " + other.getRelativeName() + "}"))
                 .map(other -> other.getName() + "..")
                 .toArray(String[]::new);
@@ -269,10 +277,11 @@ final class ArchitectureTest {
   }
 
   private static List<JavaPackage> partsOf(JavaPackage module) {
+    Set<String> groups = module.getRelativeName().equals("cluster") ? CLUSTER_GROUPS : GROUPS;
     return module.getSubpackages().stream()
         .flatMap(
             part ->
-                GROUPS.contains(part.getRelativeName())
+                groups.contains(part.getRelativeName())
                     ? part.getSubpackages().stream()
                     : Stream.of(part))
         .toList();

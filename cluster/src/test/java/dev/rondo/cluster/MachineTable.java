@@ -1,7 +1,8 @@
 package dev.rondo.cluster;
 
-import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.peer.Placement;
+import dev.rondo.cluster.async.StateMachine;
+import dev.rondo.cluster.network.peer.ClusterState;
+import dev.rondo.cluster.network.peer.Placement;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;

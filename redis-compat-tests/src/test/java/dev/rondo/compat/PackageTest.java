@@ -119,7 +119,7 @@ class PackageTest {
 
     assertThat(result.exitCode()).as(result.output()).isZero();
     assertThat(shell("ls -d trained/classes-*")).hasLineCount(1).doesNotContain("untrained");
-    assertThat(shell("grep -c dev/rondo/cluster/forward/CommandBatch trained/classes-*"))
+    assertThat(shell("grep -c dev/rondo/cluster/request/forward/CommandBatch trained/classes-*"))
         .isNotEqualTo("0\n");
     aBadClassArchiveIsIgnored("trained");
   }

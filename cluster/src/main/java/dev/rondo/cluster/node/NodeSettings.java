@@ -1,9 +1,9 @@
 package dev.rondo.cluster.node;
 
-import dev.rondo.cluster.antientropy.RepairSettings;
-import dev.rondo.cluster.gossip.MembershipConfig;
-import dev.rondo.cluster.quorum.RequestSettings;
-import dev.rondo.cluster.share.ShareSettings;
+import dev.rondo.cluster.membership.gossip.MembershipConfig;
+import dev.rondo.cluster.placement.share.ShareSettings;
+import dev.rondo.cluster.repair.antientropy.RepairSettings;
+import dev.rondo.cluster.request.quorum.RequestSettings;
 
 /**
  * The settings of a member.

@@ -1,16 +1,16 @@
 package dev.rondo.cluster.node;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.antientropy.AntiEntropy;
-import dev.rondo.cluster.antientropy.Bandwidth;
-import dev.rondo.cluster.antientropy.TakeoverSync;
-import dev.rondo.cluster.antientropy.WriteSources;
-import dev.rondo.cluster.recovery.Recovery;
+import dev.rondo.cluster.network.transport.Handlers;
+import dev.rondo.cluster.network.transport.Inbox.ReplyTo;
+import dev.rondo.cluster.network.transport.Message;
 import dev.rondo.cluster.region.RegionProgress;
 import dev.rondo.cluster.region.RegionSync;
-import dev.rondo.cluster.transport.Handlers;
-import dev.rondo.cluster.transport.Inbox.ReplyTo;
-import dev.rondo.cluster.transport.Message;
+import dev.rondo.cluster.repair.antientropy.AntiEntropy;
+import dev.rondo.cluster.repair.antientropy.Bandwidth;
+import dev.rondo.cluster.repair.antientropy.TakeoverSync;
+import dev.rondo.cluster.repair.antientropy.WriteSources;
+import dev.rondo.cluster.repair.recovery.Recovery;
 import dev.rondo.storage.background.BackgroundJob;
 import java.util.function.BooleanSupplier;
 

@@ -1,10 +1,10 @@
 package dev.rondo.cluster.node;
 
-import dev.rondo.cluster.Scheduler;
 import dev.rondo.cluster.StateFile;
+import dev.rondo.cluster.async.Scheduler;
+import dev.rondo.cluster.network.transport.Iterations;
+import dev.rondo.cluster.network.transport.Transport;
 import dev.rondo.cluster.time.ClusterClock;
-import dev.rondo.cluster.transport.Iterations;
-import dev.rondo.cluster.transport.Transport;
 import dev.rondo.storage.store.HintStore;
 import dev.rondo.storage.store.Store;
 import java.util.List;

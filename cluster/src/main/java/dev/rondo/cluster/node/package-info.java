@@ -14,7 +14,7 @@
  * <p>In this module it may use {@code antientropy}, {@code clone}, {@code flush}, {@code forward},
  * {@code gossip}, {@code hintedhandoff}, {@code keyspace}, {@code lease}, {@code lifecycle}, {@code
  * movement}, {@code peer}, {@code quorum}, {@code recovery}, {@code region}, {@code vectorclock},
- * {@code relay}, {@code replica}, {@code replication}, {@code request}, {@code ring}, {@code
+ * {@code relay}, {@code replica}, {@code replication}, {@code dispatch}, {@code ring}, {@code
  * ringchange}, {@code share}, {@code time}, {@code transaction}, {@code transport} and {@code
  * undo}.
  */

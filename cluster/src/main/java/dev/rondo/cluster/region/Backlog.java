@@ -1,10 +1,10 @@
 package dev.rondo.cluster.region;
 
-import dev.rondo.cluster.peer.LinkWindow;
+import dev.rondo.cluster.data.replication.WriteRecord;
+import dev.rondo.cluster.network.peer.LinkWindow;
+import dev.rondo.cluster.network.transport.KeyedRow;
 import dev.rondo.cluster.region.BacklogLog.Change;
 import dev.rondo.cluster.region.BacklogLog.Chunk;
-import dev.rondo.cluster.replication.WriteRecord;
-import dev.rondo.cluster.transport.KeyedRow;
 import dev.rondo.storage.entry.EntryDeltaCodec;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayDeque;

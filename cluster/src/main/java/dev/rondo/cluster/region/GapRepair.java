@@ -3,7 +3,7 @@ package dev.rondo.cluster.region;
 import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.transport.RegionMessages.Doubt;
+import dev.rondo.cluster.network.transport.RegionMessages.Doubt;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;

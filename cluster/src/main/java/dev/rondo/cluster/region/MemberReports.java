@@ -2,8 +2,8 @@ package dev.rondo.cluster.region;
 
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.transport.RegionMessages.Lag;
-import dev.rondo.cluster.transport.RegionMessages.Report;
+import dev.rondo.cluster.network.transport.RegionMessages.Lag;
+import dev.rondo.cluster.network.transport.RegionMessages.Report;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;

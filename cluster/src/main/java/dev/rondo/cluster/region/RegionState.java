@@ -2,11 +2,11 @@ package dev.rondo.cluster.region;
 
 import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.peer.LeasedState;
-import dev.rondo.cluster.peer.Placement;
-import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.network.peer.ClusterState;
+import dev.rondo.cluster.network.peer.LeasedState;
+import dev.rondo.cluster.network.peer.Placement;
+import dev.rondo.cluster.network.transport.NodeAddress;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;

@@ -1,18 +1,18 @@
 package dev.rondo.cluster.region;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.Timers;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.async.Loop;
+import dev.rondo.cluster.async.Timers;
+import dev.rondo.cluster.data.replica.Replica;
+import dev.rondo.cluster.data.replication.BatchCodec;
+import dev.rondo.cluster.data.replication.ReplicaAck;
+import dev.rondo.cluster.data.replication.WriteRecord;
+import dev.rondo.cluster.network.transport.KeyedRow;
+import dev.rondo.cluster.network.transport.WriteMessages;
 import dev.rondo.cluster.region.Backlog.Item;
 import dev.rondo.cluster.region.BacklogLog.Chunk;
-import dev.rondo.cluster.replica.Replica;
-import dev.rondo.cluster.replication.BatchCodec;
-import dev.rondo.cluster.replication.ReplicaAck;
-import dev.rondo.cluster.replication.WriteRecord;
-import dev.rondo.cluster.transport.KeyedRow;
-import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.HintStore;

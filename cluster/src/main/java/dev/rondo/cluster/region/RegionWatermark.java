@@ -2,8 +2,8 @@ package dev.rondo.cluster.region;
 
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.transport.RegionMessages.Evidence;
-import dev.rondo.cluster.transport.RegionMessages.StreamState;
+import dev.rondo.cluster.network.transport.RegionMessages.Evidence;
+import dev.rondo.cluster.network.transport.RegionMessages.StreamState;
 import dev.rondo.storage.bytes.SplitMix;
 import dev.rondo.storage.version.LeaseActors;
 import java.util.Arrays;

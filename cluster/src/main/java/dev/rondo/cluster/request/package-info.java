@@ -1,10 +1,8 @@
 /**
- * Where a request enters a cluster. {@code ReplicatedKeyspace} passes it to {@code read}, {@code
- * coordinator} or {@code transaction}.
- *
- * <p>In this module it may use {@code clone}, {@code coordinator}, {@code forward}, {@code
- * keyspace}, {@code peer}, {@code quorum}, {@code read}, {@code replica}, {@code replication},
- * {@code transaction} and {@code transport}.
+ * The path of a request through the cluster. It enters in {@code dispatch}, which passes it to
+ * {@code read}, to the {@code coordinator} of writes, or to {@code transaction}, whose work runs on
+ * a private view from {@code scratch}. The package {@code quorum} says how many replicas a level
+ * needs, and {@code forward} carries commands to the node that runs them.
  */
 @NullMarked
 package dev.rondo.cluster.request;

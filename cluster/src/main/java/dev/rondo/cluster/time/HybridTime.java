@@ -1,8 +1,8 @@
 package dev.rondo.cluster.time;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.StateFile;
+import dev.rondo.cluster.async.Completions;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.version.HybridClock;

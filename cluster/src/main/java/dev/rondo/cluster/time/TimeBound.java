@@ -1,7 +1,7 @@
 package dev.rondo.cluster.time;
 
-import dev.rondo.cluster.transport.FieldReader;
-import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.cluster.network.transport.FieldReader;
+import dev.rondo.cluster.network.transport.FieldWriter;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,8 +1,8 @@
 package dev.rondo.cluster.model;
 
-import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.replica.Versions;
-import dev.rondo.cluster.vectorclock.ClockPruning;
+import dev.rondo.cluster.data.keyspace.Change;
+import dev.rondo.cluster.data.replica.Versions;
+import dev.rondo.cluster.data.vectorclock.ClockPruning;
 import dev.rondo.storage.entry.ConflictingElements;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;

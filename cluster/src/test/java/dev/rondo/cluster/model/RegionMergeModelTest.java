@@ -3,10 +3,10 @@ package dev.rondo.cluster.model;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.replica.Versions;
-import dev.rondo.cluster.vectorclock.ClockPruning;
-import dev.rondo.cluster.vectorclock.GenerationRules;
+import dev.rondo.cluster.data.keyspace.Change;
+import dev.rondo.cluster.data.replica.Versions;
+import dev.rondo.cluster.data.vectorclock.ClockPruning;
+import dev.rondo.cluster.data.vectorclock.GenerationRules;
 import dev.rondo.storage.Effort;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.entry.DataType;

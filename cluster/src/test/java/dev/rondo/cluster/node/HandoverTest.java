@@ -2,11 +2,11 @@ package dev.rondo.cluster.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.coordinator.TestPeers;
-import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.peer.InFlightLimits;
-import dev.rondo.cluster.request.ReplicatedKeyspace;
+import dev.rondo.cluster.data.keyspace.Change;
+import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.network.peer.InFlightLimits;
+import dev.rondo.cluster.request.coordinator.TestPeers;
+import dev.rondo.cluster.request.dispatch.ReplicatedKeyspace;
 import dev.rondo.storage.Completion;
 import java.util.ArrayList;
 import java.util.List;

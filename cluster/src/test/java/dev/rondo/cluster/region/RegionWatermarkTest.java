@@ -3,8 +3,8 @@ package dev.rondo.cluster.region;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.transport.RegionMessages.Evidence;
-import dev.rondo.cluster.transport.RegionMessages.StreamState;
+import dev.rondo.cluster.network.transport.RegionMessages.Evidence;
+import dev.rondo.cluster.network.transport.RegionMessages.StreamState;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

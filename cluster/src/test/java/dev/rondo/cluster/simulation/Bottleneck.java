@@ -1,8 +1,8 @@
 package dev.rondo.cluster.simulation;
 
-import dev.rondo.cluster.transport.Frame;
-import dev.rondo.cluster.transport.Message;
-import dev.rondo.cluster.transport.MessageCodec;
+import dev.rondo.cluster.network.transport.Frame;
+import dev.rondo.cluster.network.transport.Message;
+import dev.rondo.cluster.network.transport.MessageCodec;
 
 /** A line of limited bandwidth that several links share. Messages wait for it in one queue. */
 public final class Bottleneck {

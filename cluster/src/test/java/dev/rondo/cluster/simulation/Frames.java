@@ -1,8 +1,8 @@
 package dev.rondo.cluster.simulation;
 
-import dev.rondo.cluster.transport.Frame;
-import dev.rondo.cluster.transport.Message;
-import dev.rondo.cluster.transport.MessageCodec;
+import dev.rondo.cluster.network.transport.Frame;
+import dev.rondo.cluster.network.transport.Message;
+import dev.rondo.cluster.network.transport.MessageCodec;
 import java.nio.ByteBuffer;
 
 /** Frames as their receiver gets them. */

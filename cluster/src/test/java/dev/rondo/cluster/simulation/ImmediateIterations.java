@@ -1,6 +1,6 @@
 package dev.rondo.cluster.simulation;
 
-import dev.rondo.cluster.transport.Iterations;
+import dev.rondo.cluster.network.transport.Iterations;
 import java.time.Duration;
 
 /** Event loops whose iteration ends as soon as something is to leave. */

@@ -1,12 +1,12 @@
 package dev.rondo.cluster.simulation;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.transport.ConnectionClass;
-import dev.rondo.cluster.transport.Contact;
-import dev.rondo.cluster.transport.Inbox;
-import dev.rondo.cluster.transport.Message;
-import dev.rondo.cluster.transport.NodeAddress;
-import dev.rondo.cluster.transport.Transport;
+import dev.rondo.cluster.network.transport.ConnectionClass;
+import dev.rondo.cluster.network.transport.Contact;
+import dev.rondo.cluster.network.transport.Inbox;
+import dev.rondo.cluster.network.transport.Message;
+import dev.rondo.cluster.network.transport.NodeAddress;
+import dev.rondo.cluster.network.transport.Transport;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;

@@ -1,10 +1,10 @@
 package dev.rondo.cluster.simulation;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.Scheduler;
-import dev.rondo.cluster.transport.Inbox;
-import dev.rondo.cluster.transport.NodeAddress;
-import dev.rondo.cluster.transport.Transport;
+import dev.rondo.cluster.async.Scheduler;
+import dev.rondo.cluster.network.transport.Inbox;
+import dev.rondo.cluster.network.transport.NodeAddress;
+import dev.rondo.cluster.network.transport.Transport;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

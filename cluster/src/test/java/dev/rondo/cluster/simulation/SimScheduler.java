@@ -1,6 +1,6 @@
 package dev.rondo.cluster.simulation;
 
-import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.async.Scheduler;
 import java.util.concurrent.TimeUnit;
 
 /** A process's timers, which follow its node's clock and end with it. */

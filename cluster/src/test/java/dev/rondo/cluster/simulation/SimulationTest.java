@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.transport.ConnectionClass;
-import dev.rondo.cluster.transport.ForwardMessages;
-import dev.rondo.cluster.transport.Inbox;
-import dev.rondo.cluster.transport.Message;
-import dev.rondo.cluster.transport.NodeAddress;
-import dev.rondo.cluster.transport.WriteMessages;
+import dev.rondo.cluster.network.transport.ConnectionClass;
+import dev.rondo.cluster.network.transport.ForwardMessages;
+import dev.rondo.cluster.network.transport.Inbox;
+import dev.rondo.cluster.network.transport.Message;
+import dev.rondo.cluster.network.transport.NodeAddress;
+import dev.rondo.cluster.network.transport.WriteMessages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

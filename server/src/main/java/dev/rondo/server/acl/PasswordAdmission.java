@@ -1,8 +1,8 @@
 package dev.rondo.server.acl;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.netty.ClusterSecret;
-import dev.rondo.cluster.netty.PeerAdmission;
+import dev.rondo.cluster.network.netty.ClusterSecret;
+import dev.rondo.cluster.network.netty.PeerAdmission;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;

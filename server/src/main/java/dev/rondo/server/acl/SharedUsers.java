@@ -1,7 +1,7 @@
 package dev.rondo.server.acl;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.async.Completions;
 import dev.rondo.server.metadata.Exchange;
 import dev.rondo.server.metadata.Item;
 import dev.rondo.server.metadata.Metadata;

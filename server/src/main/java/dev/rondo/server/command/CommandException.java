@@ -1,6 +1,6 @@
 package dev.rondo.server.command;
 
-import dev.rondo.cluster.keyspace.RefusedException;
+import dev.rondo.cluster.data.keyspace.RefusedException;
 import dev.rondo.storage.WriteOutcome;
 import java.util.Locale;
 

@@ -1,20 +1,20 @@
 package dev.rondo.server.command;
 
-import static dev.rondo.cluster.keyspace.KeyEvent.Kind.GENERIC;
-import static dev.rondo.cluster.keyspace.KeyEvent.Kind.HASH;
-import static dev.rondo.cluster.keyspace.KeyEvent.Kind.LIST;
-import static dev.rondo.cluster.keyspace.KeyEvent.Kind.SORTED_SET;
-import static dev.rondo.cluster.keyspace.KeyEvent.Kind.STREAM;
-import static dev.rondo.cluster.keyspace.KeyEvent.Kind.STRING;
+import static dev.rondo.cluster.data.keyspace.KeyEvent.Kind.GENERIC;
+import static dev.rondo.cluster.data.keyspace.KeyEvent.Kind.HASH;
+import static dev.rondo.cluster.data.keyspace.KeyEvent.Kind.LIST;
+import static dev.rondo.cluster.data.keyspace.KeyEvent.Kind.SORTED_SET;
+import static dev.rondo.cluster.data.keyspace.KeyEvent.Kind.STREAM;
+import static dev.rondo.cluster.data.keyspace.KeyEvent.Kind.STRING;
 
-import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.data.keyspace.KeyEvent;
 import java.util.List;
 
 /**
  * The keyspace notifications of commands on keys, strings, lists, hashes, sorted sets and streams,
  * with Redis's names and classes. Notifications that follow from the old and the new entry, such as
  * {@code new} and the {@code del} of an emptied collection, are added elsewhere; see {@link
- * dev.rondo.cluster.keyspace.Change}.
+ * dev.rondo.cluster.data.keyspace.Change}.
  */
 public final class Events {
   // Any type.

@@ -1,6 +1,6 @@
 package dev.rondo.server.command;
 
-import dev.rondo.cluster.forward.TooLongException;
+import dev.rondo.cluster.request.forward.TooLongException;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RespVersion;

@@ -1,8 +1,8 @@
 package dev.rondo.server.command;
 
-import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.keyspace.NewCollection;
-import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.data.keyspace.NewCollection;
+import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.key.Key;

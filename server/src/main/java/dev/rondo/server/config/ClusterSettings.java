@@ -8,14 +8,14 @@ import static dev.rondo.server.config.ValueTypes.memory;
 import static dev.rondo.server.config.ValueTypes.text;
 import static dev.rondo.server.config.ValueTypes.yesNo;
 
-import dev.rondo.cluster.antientropy.RepairSettings;
-import dev.rondo.cluster.gossip.Member;
+import dev.rondo.cluster.data.vectorclock.ClockPruning;
+import dev.rondo.cluster.membership.gossip.Member;
+import dev.rondo.cluster.network.peer.InFlightLimits;
+import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.cluster.node.NodeSettings;
-import dev.rondo.cluster.peer.InFlightLimits;
-import dev.rondo.cluster.quorum.RequestSettings;
-import dev.rondo.cluster.share.ShareSettings;
-import dev.rondo.cluster.transport.NodeAddress;
-import dev.rondo.cluster.vectorclock.ClockPruning;
+import dev.rondo.cluster.placement.share.ShareSettings;
+import dev.rondo.cluster.repair.antientropy.RepairSettings;
+import dev.rondo.cluster.request.quorum.RequestSettings;
 import java.util.List;
 
 /** The settings of a cluster and of this node in it. */

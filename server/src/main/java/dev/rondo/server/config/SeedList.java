@@ -1,6 +1,6 @@
 package dev.rondo.server.config;
 
-import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.network.transport.NodeAddress;
 import java.util.ArrayList;
 import java.util.List;
 

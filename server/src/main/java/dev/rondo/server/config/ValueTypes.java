@@ -1,7 +1,7 @@
 package dev.rondo.server.config;
 
-import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.network.transport.NodeAddress;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Arrays;

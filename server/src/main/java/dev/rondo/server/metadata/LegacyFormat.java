@@ -3,7 +3,7 @@ package dev.rondo.server.metadata;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.rondo.cluster.transport.FieldReader;
+import dev.rondo.cluster.network.transport.FieldReader;
 import dev.rondo.server.json.Json;
 import dev.rondo.server.json.JsonReader;
 import java.util.EnumSet;

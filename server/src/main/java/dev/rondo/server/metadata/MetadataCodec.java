@@ -2,8 +2,8 @@ package dev.rondo.server.metadata;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.rondo.cluster.transport.FieldReader;
-import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.cluster.network.transport.FieldReader;
+import dev.rondo.cluster.network.transport.FieldWriter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

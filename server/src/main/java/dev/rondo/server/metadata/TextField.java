@@ -1,7 +1,7 @@
 package dev.rondo.server.metadata;
 
-import dev.rondo.cluster.transport.FieldReader;
-import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.cluster.network.transport.FieldReader;
+import dev.rondo.cluster.network.transport.FieldWriter;
 import java.nio.charset.Charset;
 import org.jspecify.annotations.Nullable;
 

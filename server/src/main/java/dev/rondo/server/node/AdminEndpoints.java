@@ -1,6 +1,6 @@
 package dev.rondo.server.node;
 
-import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.server.admin.console.Console;
 import dev.rondo.server.admin.console.ConsoleAccess;
 import dev.rondo.server.admin.console.ConsoleApi;

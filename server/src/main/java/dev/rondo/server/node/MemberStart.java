@@ -1,7 +1,7 @@
 package dev.rondo.server.node;
 
-import dev.rondo.cluster.Scheduler;
-import dev.rondo.cluster.gossip.LeaseShare;
+import dev.rondo.cluster.async.Scheduler;
+import dev.rondo.cluster.membership.gossip.LeaseShare;
 import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.time.ClusterClock;
 import dev.rondo.server.admin.status.MemberClusterView;

@@ -1,6 +1,6 @@
 package dev.rondo.server.node;
 
-import dev.rondo.cluster.ringchange.RingAdmin;
+import dev.rondo.cluster.placement.ringchange.RingAdmin;
 import dev.rondo.server.admin.autopilot.MissingPods;
 import dev.rondo.server.admin.autopilot.Pods;
 import dev.rondo.server.admin.autopilot.Replacements;

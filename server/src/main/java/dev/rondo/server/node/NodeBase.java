@@ -1,6 +1,6 @@
 package dev.rondo.server.node;
 
-import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.cluster.time.ClusterClock;
 import dev.rondo.server.admin.limits.MaxMemoryConfig;
 import dev.rondo.server.admin.metrics.ProcessProbe;

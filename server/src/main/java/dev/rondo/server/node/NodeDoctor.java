@@ -1,7 +1,7 @@
 package dev.rondo.server.node;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.ringchange.RingAdmin;
+import dev.rondo.cluster.placement.ringchange.RingAdmin;
 import dev.rondo.server.admin.autopilot.PodState;
 import dev.rondo.server.admin.doctor.Doctor;
 import dev.rondo.server.admin.doctor.Headroom;

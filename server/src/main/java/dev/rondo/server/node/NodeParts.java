@@ -1,7 +1,7 @@
 package dev.rondo.server.node;
 
-import dev.rondo.cluster.keyspace.KeyEvent;
-import dev.rondo.cluster.replica.PutListener;
+import dev.rondo.cluster.data.keyspace.KeyEvent;
+import dev.rondo.cluster.data.replica.PutListener;
 import dev.rondo.server.admin.capacity.BigKeys;
 import dev.rondo.server.admin.clustermetadata.NodeMetadata;
 import dev.rondo.server.admin.limits.MaxMemoryConfig;

@@ -1,11 +1,11 @@
 package dev.rondo.server.node;
 
-import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.replica.PutListener;
-import dev.rondo.cluster.ringchange.RingAdmin;
-import dev.rondo.cluster.scratch.OpenTransaction;
+import dev.rondo.cluster.data.keyspace.Keyspace;
+import dev.rondo.cluster.data.replica.PutListener;
+import dev.rondo.cluster.data.undo.FlushUndo;
+import dev.rondo.cluster.placement.ringchange.RingAdmin;
+import dev.rondo.cluster.request.scratch.OpenTransaction;
 import dev.rondo.cluster.time.ClusterClock;
-import dev.rondo.cluster.undo.FlushUndo;
 import dev.rondo.server.admin.backup.BackupRing;
 import dev.rondo.server.admin.backup.Manifest;
 import dev.rondo.server.admin.backup.OwnedSlots;

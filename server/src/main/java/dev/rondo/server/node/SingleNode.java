@@ -1,14 +1,14 @@
 package dev.rondo.server.node;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.replica.PutListener;
-import dev.rondo.cluster.ring.Ring;
-import dev.rondo.cluster.scratch.LocalTransaction;
-import dev.rondo.cluster.scratch.OpenTransaction;
-import dev.rondo.cluster.transport.NodeAddress;
-import dev.rondo.cluster.undo.FlushUndo;
-import dev.rondo.cluster.undo.SingleUndo;
+import dev.rondo.cluster.data.keyspace.Keyspace;
+import dev.rondo.cluster.data.replica.PutListener;
+import dev.rondo.cluster.data.undo.FlushUndo;
+import dev.rondo.cluster.data.undo.SingleUndo;
+import dev.rondo.cluster.network.transport.NodeAddress;
+import dev.rondo.cluster.placement.ring.Ring;
+import dev.rondo.cluster.request.scratch.LocalTransaction;
+import dev.rondo.cluster.request.scratch.OpenTransaction;
 import dev.rondo.server.acl.Sharing;
 import dev.rondo.server.admin.backup.Manifest;
 import dev.rondo.server.admin.commands.ConfigSetListener;

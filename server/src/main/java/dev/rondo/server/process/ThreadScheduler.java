@@ -1,6 +1,6 @@
 package dev.rondo.server.process;
 
-import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.async.Scheduler;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;

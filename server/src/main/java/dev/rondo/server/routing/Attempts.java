@@ -1,16 +1,16 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.forward.Forwarder;
-import dev.rondo.cluster.forward.MovedException;
-import dev.rondo.cluster.forward.UnansweredException;
-import dev.rondo.cluster.keyspace.LargeCommandException;
-import dev.rondo.cluster.keyspace.RetryGuard;
-import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.data.keyspace.LargeCommandException;
+import dev.rondo.cluster.data.keyspace.RetryGuard;
+import dev.rondo.cluster.data.replica.Replica;
+import dev.rondo.cluster.network.peer.ClusterState;
+import dev.rondo.cluster.request.forward.Forwarder;
+import dev.rondo.cluster.request.forward.MovedException;
+import dev.rondo.cluster.request.forward.UnansweredException;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.command.replies.FailureKind;

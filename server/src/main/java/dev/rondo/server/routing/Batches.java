@@ -1,7 +1,7 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.server.command.access.AccessControl;
 import dev.rondo.server.command.dispatch.Batching;
 import dev.rondo.server.command.dispatch.CheckedCommand;

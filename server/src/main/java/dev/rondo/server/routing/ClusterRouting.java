@@ -2,10 +2,10 @@ package dev.rondo.server.routing;
 
 import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.data.replica.Replica;
+import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.server.command.dispatch.Batching;
 import dev.rondo.server.command.dispatch.CheckedCommand;
 import dev.rondo.server.command.dispatch.CommandRouting;

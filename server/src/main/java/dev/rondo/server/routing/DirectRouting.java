@@ -1,10 +1,10 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.network.peer.ClusterState;
+import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.server.command.dispatch.Batching;
 import dev.rondo.server.command.dispatch.CommandRouting;
 import dev.rondo.server.command.dispatch.Dispatcher;

@@ -1,12 +1,12 @@
 package dev.rondo.server.routing;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.rondo.cluster.AllOf;
-import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.async.AllOf;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.table.CommandSpec;

@@ -1,7 +1,7 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.keyspace.DelegatingKeyspace;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.data.keyspace.DelegatingKeyspace;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.table.CommandSpec;

@@ -1,6 +1,6 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.keyspace.WriteOrder;
+import dev.rondo.cluster.data.keyspace.WriteOrder;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 

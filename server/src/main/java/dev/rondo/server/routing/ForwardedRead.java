@@ -2,10 +2,10 @@ package dev.rondo.server.routing;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.forward.TooLongException;
-import dev.rondo.cluster.keyspace.LargeCommandException;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.data.keyspace.LargeCommandException;
+import dev.rondo.cluster.request.forward.TooLongException;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.replies.ErrorReplies;

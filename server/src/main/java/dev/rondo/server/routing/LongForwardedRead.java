@@ -1,9 +1,9 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.forward.Forwarder;
-import dev.rondo.cluster.transport.MalformedMessageException;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.network.transport.MalformedMessageException;
+import dev.rondo.cluster.request.forward.Forwarder;
 import dev.rondo.server.command.replies.StreamTarget;
 import dev.rondo.server.routing.peer.ForwardCodec;
 import dev.rondo.server.routing.peer.ForwardReplyCodec;

@@ -1,12 +1,12 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.forward.Forwarder;
-import dev.rondo.cluster.transport.FieldReader;
-import dev.rondo.cluster.transport.FieldWriter;
-import dev.rondo.cluster.transport.MalformedMessageException;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.network.transport.FieldReader;
+import dev.rondo.cluster.network.transport.FieldWriter;
+import dev.rondo.cluster.network.transport.MalformedMessageException;
+import dev.rondo.cluster.request.forward.Forwarder;
 import dev.rondo.server.routing.peer.ForwardCodec;
 import dev.rondo.server.routing.peer.ForwardRequest;
 import dev.rondo.server.routing.peer.Peers;

@@ -1,10 +1,10 @@
 package dev.rondo.server.routing;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.server.keyspace.blocking.AwaitedKeys;
 import dev.rondo.server.keyspace.blocking.WaitTarget;
 import dev.rondo.server.routing.peer.ForwardReplyCodec;

@@ -1,10 +1,10 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Lists;
-import dev.rondo.cluster.keyspace.LargeCommandException;
-import dev.rondo.cluster.keyspace.RetryGuard;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.data.keyspace.LargeCommandException;
+import dev.rondo.cluster.data.keyspace.RetryGuard;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.dispatch.Batching;

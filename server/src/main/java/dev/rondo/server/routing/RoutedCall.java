@@ -1,10 +1,10 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.Answers;
 import dev.rondo.cluster.Lists;
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.keyspace.RetryGuard;
+import dev.rondo.cluster.async.Answers;
+import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.data.keyspace.Keyspace;
+import dev.rondo.cluster.data.keyspace.RetryGuard;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;

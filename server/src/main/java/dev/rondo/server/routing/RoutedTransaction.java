@@ -1,8 +1,8 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.Lists;
+import dev.rondo.cluster.async.Completions;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;

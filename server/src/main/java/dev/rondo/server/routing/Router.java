@@ -1,9 +1,9 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.table.CommandSpec;

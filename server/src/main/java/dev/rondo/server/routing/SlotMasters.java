@@ -1,7 +1,7 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.server.command.cluster.MasterRank;
 import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package dev.rondo.server.routing;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.routing.peer.ForwardRequest;

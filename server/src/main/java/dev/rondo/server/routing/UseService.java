@@ -1,7 +1,7 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.Loop;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.async.Loop;
 import dev.rondo.server.command.dispatch.DataLimit;
 import dev.rondo.server.routing.peer.Arrival;
 import dev.rondo.server.routing.peer.ForwardRequest;

@@ -1,8 +1,8 @@
 package dev.rondo.server.session;
 
-import dev.rondo.cluster.keyspace.Fence;
-import dev.rondo.cluster.keyspace.RetryGuard;
-import dev.rondo.cluster.keyspace.WriteOrder;
+import dev.rondo.cluster.data.keyspace.Fence;
+import dev.rondo.cluster.data.keyspace.RetryGuard;
+import dev.rondo.cluster.data.keyspace.WriteOrder;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.acl.Account;
 import java.util.function.Supplier;

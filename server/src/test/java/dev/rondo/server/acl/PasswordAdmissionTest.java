@@ -3,8 +3,8 @@ package dev.rondo.server.acl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.netty.PeerAdmission.Applicant;
-import dev.rondo.cluster.netty.PeerAdmission.Demand;
+import dev.rondo.cluster.network.netty.PeerAdmission.Applicant;
+import dev.rondo.cluster.network.netty.PeerAdmission.Demand;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -37,7 +37,8 @@ final class CeilingsBenchmark extends Benchmark {
     List<?> asLargeNode = List.of(java, "-XX:ActiveProcessorCount=8", "-XX:ParallelGCThreads=2");
     String stages =
         testbed.run(java, store, work, rows, readThreads)
-            + testbed.run(java, "dev.rondo.cluster.antientropy.PurgeCeiling", work.resolve("store"))
+            + testbed.run(
+                java, "dev.rondo.cluster.repair.antientropy.PurgeCeiling", work.resolve("store"))
             + testbed.run(asLargeNode, store, work, rows, readThreads, "collector")
             + (seconds == 0 ? "" : eventLoops(testbed.node("Rondo", "--io-threads", 1)));
     // The example has 1 M reads per second, 5% of them from the disk, 200,000 writes, and 50 M

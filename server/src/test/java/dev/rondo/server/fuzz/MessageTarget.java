@@ -1,10 +1,10 @@
 package dev.rondo.server.fuzz;
 
-import dev.rondo.cluster.replication.BatchCodec;
-import dev.rondo.cluster.replication.WriteRecord;
-import dev.rondo.cluster.transport.Message;
-import dev.rondo.cluster.transport.MessageCodec;
-import dev.rondo.cluster.transport.WriteMessages;
+import dev.rondo.cluster.data.replication.BatchCodec;
+import dev.rondo.cluster.data.replication.WriteRecord;
+import dev.rondo.cluster.network.transport.Message;
+import dev.rondo.cluster.network.transport.MessageCodec;
+import dev.rondo.cluster.network.transport.WriteMessages;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.server.metadata.LegacyFormat;
 import java.io.IOException;
@@ -23,16 +23,19 @@ final class MessageTarget implements FuzzTarget {
           new Decoder("MessageCodec.read", ILLEGAL, MessageTarget::message),
           new Decoder(
               "WriteRecord.decode", ILLEGAL, bytes -> WriteRecord.decode(ByteBuffer.wrap(bytes))),
-          Decoder.of("cluster.netty.Hello.decode", ILLEGAL),
-          Decoder.of("cluster.lease.SlotRuns.decode", ILLEGAL),
-          Decoder.of("cluster.gossip.PacketCodec.decode", "MalformedMessageException"),
-          Decoder.of("cluster.ring.RingCodec.decode", ILLEGAL),
-          Decoder.of("cluster.ring.TopologyCodec.decode", ILLEGAL),
-          Decoder.of("cluster.transaction.LeaseholderCodec.decode", MALFORMED),
-          Decoder.of("cluster.transaction.LeaseholderCodec.decodeReply", MALFORMED + "|" + CORRUPT),
-          Decoder.of("cluster.transaction.TransactionRecord.decode", CORRUPT + "|" + ILLEGAL),
-          Decoder.of("cluster.antientropy.RowList.decode", CORRUPT),
-          Decoder.of("cluster.replication.CloneOffer.decode", CORRUPT),
+          Decoder.of("cluster.network.netty.Hello.decode", ILLEGAL),
+          Decoder.of("cluster.placement.lease.SlotRuns.decode", ILLEGAL),
+          Decoder.of("cluster.membership.gossip.PacketCodec.decode", "MalformedMessageException"),
+          Decoder.of("cluster.placement.ring.RingCodec.decode", ILLEGAL),
+          Decoder.of("cluster.placement.ring.TopologyCodec.decode", ILLEGAL),
+          Decoder.of("cluster.request.transaction.LeaseholderCodec.decode", MALFORMED),
+          Decoder.of(
+              "cluster.request.transaction.LeaseholderCodec.decodeReply",
+              MALFORMED + "|" + CORRUPT),
+          Decoder.of(
+              "cluster.request.transaction.TransactionRecord.decode", CORRUPT + "|" + ILLEGAL),
+          Decoder.of("cluster.repair.antientropy.RowList.decode", CORRUPT),
+          Decoder.of("cluster.data.replication.CloneOffer.decode", CORRUPT),
           Decoder.of("storage.entry.OfferCodec.decodeRowOrOffer", CORRUPT),
           Decoder.of("storage.entry.EntryDeltaCodec.decode", CORRUPT),
           Decoder.of("storage.entry.ElementRange.decode", CORRUPT),

@@ -2,7 +2,7 @@ package dev.rondo.server.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.forward.MovedException;
+import dev.rondo.cluster.request.forward.MovedException;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.dispatch.DataLimit;

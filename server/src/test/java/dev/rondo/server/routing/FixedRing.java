@@ -2,9 +2,9 @@ package dev.rondo.server.routing;
 
 import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.network.peer.ClusterState;
+import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -3,8 +3,8 @@ package dev.rondo.server.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.keyspace.Fence;
+import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.data.keyspace.Fence;
 import dev.rondo.resp.InlineArguments;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.command.Bytes;

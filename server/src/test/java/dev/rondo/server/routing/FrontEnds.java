@@ -1,10 +1,10 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.Scheduler;
-import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.async.Scheduler;
+import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.network.transport.Iterations;
 import dev.rondo.cluster.simulation.ImmediateIterations;
-import dev.rondo.cluster.transport.Iterations;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandHarness.SettableClock;
 import dev.rondo.server.config.consistency.ConsistencyPolicy;

@@ -2,7 +2,7 @@ package dev.rondo.server.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.async.Completions;
 import dev.rondo.server.command.CommandHarness;
 import dev.rondo.storage.Completion;
 import java.util.ArrayList;

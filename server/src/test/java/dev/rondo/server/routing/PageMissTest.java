@@ -2,10 +2,10 @@ package dev.rondo.server.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.data.replica.Replica;
+import dev.rondo.cluster.data.vectorclock.Deletions;
 import dev.rondo.cluster.simulation.HeapStores;
-import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandHarness.SettableClock;

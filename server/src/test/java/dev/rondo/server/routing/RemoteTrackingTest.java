@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.forward.Forwarder;
-import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.replica.PutListener;
-import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.data.replica.PutListener;
+import dev.rondo.cluster.network.peer.ClusterState;
+import dev.rondo.cluster.network.transport.NodeAddress;
+import dev.rondo.cluster.request.forward.Forwarder;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.routing.peer.ForwardCodec;

@@ -3,7 +3,7 @@ package dev.rondo.server.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.network.peer.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

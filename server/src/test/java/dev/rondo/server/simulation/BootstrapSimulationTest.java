@@ -2,9 +2,9 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.ring.ClusterIdentity;
-import dev.rondo.cluster.ringchange.ForgetResult;
+import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.placement.ring.ClusterIdentity;
+import dev.rondo.cluster.placement.ringchange.ForgetResult;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.storage.key.Key;

@@ -2,15 +2,15 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.network.transport.RingMessages;
+import dev.rondo.cluster.network.transport.WriteMessages;
 import dev.rondo.cluster.node.Node;
-import dev.rondo.cluster.ring.Plan;
-import dev.rondo.cluster.ring.Ring;
-import dev.rondo.cluster.share.ShareSettings;
+import dev.rondo.cluster.placement.ring.Plan;
+import dev.rondo.cluster.placement.ring.Ring;
+import dev.rondo.cluster.placement.share.ShareSettings;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.cluster.transport.RingMessages;
-import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;

@@ -3,11 +3,11 @@ package dev.rondo.server.simulation;
 import static dev.rondo.server.simulation.CommitScene.scenes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.network.transport.ForwardMessages;
+import dev.rondo.cluster.network.transport.Message;
+import dev.rondo.cluster.network.transport.ReadMessages;
+import dev.rondo.cluster.network.transport.WriteMessages;
 import dev.rondo.cluster.simulation.Seeds;
-import dev.rondo.cluster.transport.ForwardMessages;
-import dev.rondo.cluster.transport.Message;
-import dev.rondo.cluster.transport.ReadMessages;
-import dev.rondo.cluster.transport.WriteMessages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.antientropy.RepairSettings;
-import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.share.ShareSettings;
+import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.placement.share.ShareSettings;
+import dev.rondo.cluster.repair.antientropy.RepairSettings;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.server.edge.net.PipelineOrder;
 import java.time.Duration;

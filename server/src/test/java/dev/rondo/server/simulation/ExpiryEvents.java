@@ -2,8 +2,8 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.cluster.node.Node;
-import dev.rondo.cluster.replica.Replica;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.server.config.KeyspaceEvents;
 import dev.rondo.server.keyspace.events.KeyspaceNotifications;

@@ -1,11 +1,11 @@
 package dev.rondo.server.simulation;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.network.transport.Message;
+import dev.rondo.cluster.network.transport.RelayMessages;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.SimNetwork;
 import dev.rondo.cluster.simulation.SimNode;
-import dev.rondo.cluster.transport.Message;
-import dev.rondo.cluster.transport.RelayMessages;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;

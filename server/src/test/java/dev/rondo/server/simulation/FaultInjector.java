@@ -1,14 +1,14 @@
 package dev.rondo.server.simulation;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.antientropy.RepairSettings;
-import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.network.transport.NodeAddress;
+import dev.rondo.cluster.placement.ring.Ring;
+import dev.rondo.cluster.repair.antientropy.RepairSettings;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.SimNetwork;
 import dev.rondo.cluster.simulation.SimNode;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.storage.key.Slots;
 import java.time.Duration;
 import java.util.ArrayList;

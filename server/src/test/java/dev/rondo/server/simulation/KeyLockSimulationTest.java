@@ -2,13 +2,13 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.network.transport.ForwardMessages;
+import dev.rondo.cluster.network.transport.Message;
+import dev.rondo.cluster.network.transport.WriteMessages;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.cluster.transport.ForwardMessages;
-import dev.rondo.cluster.transport.Message;
-import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.key.Key;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -7,9 +7,9 @@ import static dev.rondo.server.simulation.LeaseScene.play;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.rondo.cluster.replication.BatchCodec;
+import dev.rondo.cluster.data.replication.BatchCodec;
+import dev.rondo.cluster.network.transport.WriteMessages;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.server.simulation.SimCommand.Kind;
 import java.time.Duration;
 import java.util.List;

@@ -5,10 +5,10 @@ import static dev.rondo.server.simulation.LeaseScene.holds;
 import static dev.rondo.server.simulation.LeaseScene.play;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.network.transport.ForwardMessages;
+import dev.rondo.cluster.network.transport.Message;
 import dev.rondo.cluster.simulation.LinkQuality;
-import dev.rondo.cluster.transport.ForwardMessages;
-import dev.rondo.cluster.transport.Message;
 import dev.rondo.server.simulation.SimCommand.Kind;
 import dev.rondo.storage.key.Key;
 import java.nio.charset.StandardCharsets;

@@ -1,13 +1,13 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.keyspace.DelegatingKeyspace;
-import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.keyspace.Update;
-import dev.rondo.cluster.keyspace.WritePermit;
-import dev.rondo.cluster.replica.Replica;
-import dev.rondo.cluster.replica.RowWrite;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.data.keyspace.DelegatingKeyspace;
+import dev.rondo.cluster.data.keyspace.Keyspace;
+import dev.rondo.cluster.data.keyspace.Update;
+import dev.rondo.cluster.data.keyspace.WritePermit;
+import dev.rondo.cluster.data.replica.Replica;
+import dev.rondo.cluster.data.replica.RowWrite;
 import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.resp.InlineArguments;
 import dev.rondo.server.command.Bytes;

@@ -1,9 +1,9 @@
 package dev.rondo.server.simulation;
 
+import dev.rondo.cluster.network.transport.Message;
+import dev.rondo.cluster.network.transport.NodeAddress;
+import dev.rondo.cluster.network.transport.OpenParts;
 import dev.rondo.cluster.simulation.SimNode;
-import dev.rondo.cluster.transport.Message;
-import dev.rondo.cluster.transport.NodeAddress;
-import dev.rondo.cluster.transport.OpenParts;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;

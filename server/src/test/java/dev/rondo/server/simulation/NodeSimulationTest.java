@@ -3,13 +3,13 @@ package dev.rondo.server.simulation;
 import static dev.rondo.server.simulation.FormedRings.formed;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.gossip.MemberState;
-import dev.rondo.cluster.ring.Ring;
-import dev.rondo.cluster.ringchange.ForgetResult;
+import dev.rondo.cluster.membership.gossip.MemberState;
+import dev.rondo.cluster.network.transport.NodeAddress;
+import dev.rondo.cluster.placement.ring.Ring;
+import dev.rondo.cluster.placement.ringchange.ForgetResult;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.server.simulation.SimCommand.Kind;
 import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.Entry;

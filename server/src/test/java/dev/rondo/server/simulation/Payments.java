@@ -1,8 +1,8 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.keyspace.Transaction;
-import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.cluster.data.keyspace.Change;
+import dev.rondo.cluster.data.keyspace.Transaction;
+import dev.rondo.cluster.data.keyspace.Update;
 import dev.rondo.cluster.linearizability.Model;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.table.CommandFlag;

@@ -2,11 +2,11 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.network.transport.ForwardMessages.ForwardBatch;
+import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
-import dev.rondo.cluster.transport.ForwardMessages.ForwardBatch;
-import dev.rondo.cluster.transport.NodeAddress;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.keyspace.events.KeyNotification;
 import dev.rondo.storage.key.Key;

@@ -2,14 +2,14 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.network.transport.MessageCodec;
+import dev.rondo.cluster.network.transport.ReadMessages;
+import dev.rondo.cluster.network.transport.RelayMessages;
 import dev.rondo.cluster.region.RegionLag;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.SimNode;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.cluster.transport.MessageCodec;
-import dev.rondo.cluster.transport.ReadMessages;
-import dev.rondo.cluster.transport.RelayMessages;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

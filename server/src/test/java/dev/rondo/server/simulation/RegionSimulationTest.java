@@ -2,9 +2,9 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.gossip.MemberState;
-import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.membership.gossip.MemberState;
+import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.storage.Effort;

@@ -4,8 +4,8 @@ import static dev.rondo.server.simulation.CommitScene.HOP_MILLIS;
 import static dev.rondo.server.simulation.CommitScene.scenes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.transport.ConnectionClass;
-import dev.rondo.cluster.transport.MessageCodec;
+import dev.rondo.cluster.network.transport.ConnectionClass;
+import dev.rondo.cluster.network.transport.MessageCodec;
 import dev.rondo.storage.Effort;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;

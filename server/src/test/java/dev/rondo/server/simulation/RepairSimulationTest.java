@@ -2,8 +2,8 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.antientropy.RepairSettings;
-import dev.rondo.cluster.ringchange.ForgetResult;
+import dev.rondo.cluster.placement.ringchange.ForgetResult;
+import dev.rondo.cluster.repair.antientropy.RepairSettings;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.server.simulation.SimCommand.Kind;

@@ -3,11 +3,11 @@ package dev.rondo.server.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
-import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.network.transport.ForwardMessages;
+import dev.rondo.cluster.network.transport.ReadMessages;
+import dev.rondo.cluster.network.transport.WriteMessages;
 import dev.rondo.cluster.simulation.Seeds;
-import dev.rondo.cluster.transport.ForwardMessages;
-import dev.rondo.cluster.transport.ReadMessages;
-import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.server.simulation.SimCommand.Kind;
 import dev.rondo.storage.Effort;
 import dev.rondo.storage.key.Key;

@@ -2,7 +2,7 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.async.Completions;
 import dev.rondo.server.acl.CommandNames;
 import dev.rondo.server.acl.RuleException;
 import java.util.ArrayList;

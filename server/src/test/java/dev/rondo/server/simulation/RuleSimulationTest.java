@@ -1,17 +1,17 @@
 package dev.rondo.server.simulation;
 
-import static dev.rondo.cluster.keyspace.Level.Named.ONE;
-import static dev.rondo.cluster.keyspace.Level.Named.QUORUM;
+import static dev.rondo.cluster.data.keyspace.Level.Named.ONE;
+import static dev.rondo.cluster.data.keyspace.Level.Named.QUORUM;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.network.transport.LeaseMessages;
+import dev.rondo.cluster.network.transport.ReadMessages;
+import dev.rondo.cluster.network.transport.RepairMessages;
+import dev.rondo.cluster.network.transport.WriteMessages;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.SimNetwork;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.cluster.transport.LeaseMessages;
-import dev.rondo.cluster.transport.ReadMessages;
-import dev.rondo.cluster.transport.RepairMessages;
-import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;

@@ -1,8 +1,8 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.network.transport.ConnectionClass;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.cluster.transport.ConnectionClass;
 import dev.rondo.storage.key.Key;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.replication.BatchCodec;
+import dev.rondo.cluster.data.replication.BatchCodec;
+import dev.rondo.cluster.network.transport.KeyedRow;
+import dev.rondo.cluster.network.transport.Message;
+import dev.rondo.cluster.network.transport.RelayMessages;
+import dev.rondo.cluster.network.transport.WriteMessages;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.cluster.transport.KeyedRow;
-import dev.rondo.cluster.transport.Message;
-import dev.rondo.cluster.transport.RelayMessages;
-import dev.rondo.cluster.transport.WriteMessages;
 import dev.rondo.storage.key.Key;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -2,11 +2,11 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.gossip.LeaseShare;
-import dev.rondo.cluster.gossip.LeaseShare.Phase;
-import dev.rondo.cluster.gossip.MemberState;
-import dev.rondo.cluster.share.Delay;
-import dev.rondo.cluster.share.ShareSettings;
+import dev.rondo.cluster.membership.gossip.LeaseShare;
+import dev.rondo.cluster.membership.gossip.LeaseShare.Phase;
+import dev.rondo.cluster.membership.gossip.MemberState;
+import dev.rondo.cluster.placement.share.Delay;
+import dev.rondo.cluster.placement.share.ShareSettings;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.storage.Effort;

@@ -1,6 +1,6 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.async.Scheduler;
 import dev.rondo.cluster.node.Node;
 import dev.rondo.server.config.EvictionPolicy;
 import dev.rondo.server.keyspace.eviction.Limits;

@@ -1,14 +1,14 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.Scheduler;
-import dev.rondo.cluster.forward.ForwardHandler;
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.keyspace.Fence;
-import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.async.Scheduler;
+import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.data.keyspace.Fence;
+import dev.rondo.cluster.data.keyspace.Keyspace;
+import dev.rondo.cluster.data.replica.PutListener;
+import dev.rondo.cluster.data.replica.Replica;
+import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.node.Node;
-import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.replica.PutListener;
-import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.request.forward.ForwardHandler;
 import dev.rondo.cluster.simulation.SimNode;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.server.acl.Account;

@@ -1,7 +1,7 @@
 package dev.rondo.server.simulation;
 
+import dev.rondo.cluster.network.transport.Iterations;
 import dev.rondo.cluster.simulation.SimNode;
-import dev.rondo.cluster.transport.Iterations;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 

@@ -1,15 +1,15 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.Scheduler;
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.keyspace.Fence;
-import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.keyspace.Transaction;
-import dev.rondo.cluster.scratch.GroupCommit;
-import dev.rondo.cluster.scratch.OpenTransaction;
-import dev.rondo.cluster.scratch.ScratchMemory;
-import dev.rondo.cluster.scratch.ScratchView;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.async.Scheduler;
+import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.data.keyspace.Fence;
+import dev.rondo.cluster.data.keyspace.Keyspace;
+import dev.rondo.cluster.data.keyspace.Transaction;
+import dev.rondo.cluster.request.scratch.GroupCommit;
+import dev.rondo.cluster.request.scratch.OpenTransaction;
+import dev.rondo.cluster.request.scratch.ScratchMemory;
+import dev.rondo.cluster.request.scratch.ScratchView;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.dispatch.TransactionRunner;

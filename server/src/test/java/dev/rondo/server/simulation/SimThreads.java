@@ -1,6 +1,6 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.async.Scheduler;
 import dev.rondo.storage.threads.StoreThreads;
 import java.util.ArrayList;
 import java.util.List;

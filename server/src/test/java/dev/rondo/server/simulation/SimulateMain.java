@@ -84,7 +84,7 @@ final class SimulateMain {
                 .selectors(
                     DiscoverySelectors.selectPackage(SimulateMain.class.getPackageName()),
                     DiscoverySelectors.selectClass(
-                        "dev.rondo.cluster.gossip.MembershipSimulationTest"))
+                        "dev.rondo.cluster.membership.gossip.MembershipSimulationTest"))
                 .filters((PostDiscoveryFilter) test -> FilterResult.includedIf(isChosen(test)))
                 .configurationParameter(parallel + "enabled", "" + inParallel)
                 .configurationParameter(parallel + "mode.classes.default", "concurrent")

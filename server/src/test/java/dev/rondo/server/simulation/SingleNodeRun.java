@@ -1,12 +1,12 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.Scheduler;
-import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.async.Scheduler;
+import dev.rondo.cluster.data.keyspace.Change;
+import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.data.replica.Replica;
+import dev.rondo.cluster.data.vectorclock.Deletions;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.server.metadata.Metadata;
 import dev.rondo.storage.engine.DiskStore;
 import dev.rondo.storage.entry.Entry;

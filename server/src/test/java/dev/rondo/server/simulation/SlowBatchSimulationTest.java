@@ -4,9 +4,9 @@ import static dev.rondo.server.simulation.CommitScene.scenes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.ClusterVersion;
-import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.network.transport.ForwardMessages;
 import dev.rondo.cluster.simulation.Seeds;
-import dev.rondo.cluster.transport.ForwardMessages;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

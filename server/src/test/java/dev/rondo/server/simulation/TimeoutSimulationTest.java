@@ -4,13 +4,13 @@ import static dev.rondo.server.simulation.CommitScene.scenes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.linearizability.Model;
+import dev.rondo.cluster.network.transport.Message;
+import dev.rondo.cluster.network.transport.RegionMessages;
+import dev.rondo.cluster.network.transport.RelayMessages;
+import dev.rondo.cluster.network.transport.WriteMessages;
 import dev.rondo.cluster.simulation.Seeds;
-import dev.rondo.cluster.transport.Message;
-import dev.rondo.cluster.transport.RegionMessages;
-import dev.rondo.cluster.transport.RelayMessages;
-import dev.rondo.cluster.transport.WriteMessages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

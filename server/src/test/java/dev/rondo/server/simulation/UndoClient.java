@@ -1,11 +1,11 @@
 package dev.rondo.server.simulation;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.data.undo.RetainedFlush;
+import dev.rondo.cluster.data.undo.UndoProgress;
+import dev.rondo.cluster.data.undo.UndoScope;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.cluster.undo.RetainedFlush;
-import dev.rondo.cluster.undo.UndoProgress;
-import dev.rondo.cluster.undo.UndoScope;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.ScanChunk;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.data.undo.RetainedFlush;
+import dev.rondo.cluster.data.undo.UndoRefusedException;
+import dev.rondo.cluster.data.undo.UndoScope;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.cluster.undo.RetainedFlush;
-import dev.rondo.cluster.undo.UndoRefusedException;
-import dev.rondo.cluster.undo.UndoScope;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import java.time.Duration;

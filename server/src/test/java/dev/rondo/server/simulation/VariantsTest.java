@@ -15,7 +15,7 @@ final class VariantsTest {
   @ValueSource(
       strings = {
         "src/test/java/dev/rondo/server/simulation",
-        "../cluster/src/test/java/dev/rondo/cluster/gossip"
+        "../cluster/src/test/java/dev/rondo/cluster/membership/gossip"
       })
   void scenariosChooseTheirCasesThroughTheSchedule(String directory) throws IOException {
     try (Stream<Path> files = Files.list(Path.of(directory))) {

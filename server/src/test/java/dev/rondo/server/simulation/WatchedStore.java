@@ -1,6 +1,6 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.async.Scheduler;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.background.BackgroundBudget;

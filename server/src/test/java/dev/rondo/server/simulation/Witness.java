@@ -1,7 +1,7 @@
 package dev.rondo.server.simulation;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.data.keyspace.Change;
 import dev.rondo.storage.entry.Entry;
 import org.jspecify.annotations.Nullable;
 

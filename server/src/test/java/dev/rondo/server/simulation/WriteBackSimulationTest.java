@@ -2,15 +2,15 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.gossip.MemberState;
-import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.ring.Topology;
+import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.membership.gossip.MemberState;
+import dev.rondo.cluster.network.transport.ForwardMessages;
+import dev.rondo.cluster.network.transport.ReadMessages;
+import dev.rondo.cluster.network.transport.WriteMessages;
+import dev.rondo.cluster.placement.ring.Topology;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
-import dev.rondo.cluster.transport.ForwardMessages;
-import dev.rondo.cluster.transport.ReadMessages;
-import dev.rondo.cluster.transport.WriteMessages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -11,10 +11,10 @@ import java.util.stream.LongStream;
  * The writes that a version of an entry has seen, as one counter for each node that ever
  * coordinated one: D([Sx,2],[Sy,1]) of the Dynamo paper (DeCandia et al. 2007, section 4.4).
  *
- * <p>If counters are times (see {@code dev.rondo.cluster.vectorclock.Versioning}), a clock can be
- * shortened. Then the {@link #floor} says that every write up to a number has been seen, whichever
- * node made it, and only higher counters are kept. So a shortened clock still covers everything
- * that it had seen. The floor is stored as the counter of actor 0, which is no node.
+ * <p>If counters are times (see {@code dev.rondo.cluster.data.vectorclock.Versioning}), a clock can
+ * be shortened. Then the {@link #floor} says that every write up to a number has been seen,
+ * whichever node made it, and only higher counters are kept. So a shortened clock still covers
+ * everything that it had seen. The floor is stored as the counter of actor 0, which is no node.
  *
  * <p>The writes under leases share {@linkplain LeaseActors one actor}, so a later one replaces an
  * earlier one that it has not seen. The floor does not stand for that actor.

@@ -1,7 +1,7 @@
 package dev.rondo.server.admin.autopilot;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.ringchange.PlanRefusedException;
+import dev.rondo.cluster.placement.ringchange.PlanRefusedException;
 import dev.rondo.server.admin.doctor.Layout;
 import dev.rondo.server.admin.doctor.Layout.Node;
 import dev.rondo.server.admin.doctor.Layout.State;

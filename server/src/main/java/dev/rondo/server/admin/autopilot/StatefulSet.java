@@ -3,7 +3,7 @@ package dev.rondo.server.admin.autopilot;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
-import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.server.edge.tls.TlsContexts;
 import java.io.IOException;
 import java.net.HttpURLConnection;

@@ -1,6 +1,6 @@
 package dev.rondo.server.admin.autopilot;
 
-import dev.rondo.cluster.ringchange.PlanRefusedException;
+import dev.rondo.cluster.placement.ringchange.PlanRefusedException;
 import dev.rondo.server.admin.doctor.Facts;
 import dev.rondo.server.admin.doctor.Layout;
 import dev.rondo.server.admin.doctor.Layout.Node;

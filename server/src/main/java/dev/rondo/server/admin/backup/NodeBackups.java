@@ -1,6 +1,6 @@
 package dev.rondo.server.admin.backup;
 
-import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.async.Completions;
 import dev.rondo.server.admin.backup.BackupWriter.Written;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;

@@ -1,6 +1,6 @@
 package dev.rondo.server.admin.capacity;
 
-import dev.rondo.cluster.replica.PutListener;
+import dev.rondo.cluster.data.replica.PutListener;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;

@@ -2,10 +2,10 @@ package dev.rondo.server.admin.clustermetadata;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.Feature;
-import dev.rondo.cluster.Scheduler;
+import dev.rondo.cluster.async.Scheduler;
 import dev.rondo.cluster.node.Node;
-import dev.rondo.cluster.ring.Topology;
-import dev.rondo.cluster.ringchange.PlanRefusedException;
+import dev.rondo.cluster.placement.ring.Topology;
+import dev.rondo.cluster.placement.ringchange.PlanRefusedException;
 import dev.rondo.server.acl.SharedUsers;
 import dev.rondo.server.admin.commands.ConfigSetListener;
 import dev.rondo.server.config.ClusterSettings;

@@ -1,6 +1,6 @@
 package dev.rondo.server.admin.clustermetadata;
 
-import dev.rondo.cluster.undo.RetainedFlush;
+import dev.rondo.cluster.data.undo.RetainedFlush;
 import dev.rondo.server.admin.commands.UndoCommands;
 import dev.rondo.server.admin.doctor.FlushReport;
 import dev.rondo.server.metadata.Item;

@@ -6,7 +6,7 @@ import static dev.rondo.server.command.table.CommandFlag.NOSCRIPT;
 import static dev.rondo.server.command.table.CommandFlag.STALE;
 import static dev.rondo.server.command.table.CommandGroup.SERVER;
 
-import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.async.Completions;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.acl.AccessLog;
 import dev.rondo.server.acl.Account;

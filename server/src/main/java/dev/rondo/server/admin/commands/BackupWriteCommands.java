@@ -6,7 +6,7 @@ import static dev.rondo.server.command.table.CommandFlag.NO_MULTI;
 import static dev.rondo.server.command.table.CommandGroup.RONDO;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.async.Completions;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.admin.backup.BackupException;
 import dev.rondo.server.admin.backup.BackupSummary;

@@ -1,6 +1,6 @@
 package dev.rondo.server.admin.commands;
 
-import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.async.Completions;
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;

@@ -9,11 +9,11 @@ import static dev.rondo.server.command.table.CommandFlag.STALE;
 import static dev.rondo.server.command.table.CommandFlag.WRITE;
 import static dev.rondo.server.command.table.CommandGroup.RONDO;
 
-import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.undo.FlushUndo;
-import dev.rondo.cluster.undo.RetainedFlush;
-import dev.rondo.cluster.undo.UndoRefusedException;
-import dev.rondo.cluster.undo.UndoScope;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.data.undo.FlushUndo;
+import dev.rondo.cluster.data.undo.RetainedFlush;
+import dev.rondo.cluster.data.undo.UndoRefusedException;
+import dev.rondo.cluster.data.undo.UndoScope;
 import dev.rondo.server.admin.doctor.FlushReport;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Handler;

@@ -2,7 +2,7 @@ package dev.rondo.server.admin.doctor;
 
 import static dev.rondo.server.admin.doctor.Words.duration;
 
-import dev.rondo.cluster.ringchange.ClusterAdmission;
+import dev.rondo.cluster.placement.ringchange.ClusterAdmission;
 import dev.rondo.server.admin.doctor.Layout.Node;
 import dev.rondo.server.admin.doctor.Layout.State;
 import java.time.Duration;

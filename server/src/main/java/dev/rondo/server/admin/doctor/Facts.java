@@ -1,7 +1,7 @@
 package dev.rondo.server.admin.doctor;
 
-import dev.rondo.cluster.gossip.LeaseShare;
-import dev.rondo.cluster.share.Delay;
+import dev.rondo.cluster.membership.gossip.LeaseShare;
+import dev.rondo.cluster.placement.share.Delay;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,7 @@ package dev.rondo.server.admin.doctor;
 import static dev.rondo.server.admin.doctor.Words.count;
 import static dev.rondo.server.admin.doctor.Words.duration;
 
-import dev.rondo.cluster.undo.RetainedFlush;
+import dev.rondo.cluster.data.undo.RetainedFlush;
 import dev.rondo.storage.version.HybridInstant;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package dev.rondo.server.admin.doctor;
 
-import dev.rondo.cluster.undo.RetainedFlush;
+import dev.rondo.cluster.data.undo.RetainedFlush;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

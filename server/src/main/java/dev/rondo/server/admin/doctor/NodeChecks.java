@@ -5,8 +5,8 @@ import static dev.rondo.server.admin.doctor.Words.count;
 import static dev.rondo.server.admin.doctor.Words.duration;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.gossip.LeaseShare;
-import dev.rondo.cluster.share.Delay;
+import dev.rondo.cluster.membership.gossip.LeaseShare;
+import dev.rondo.cluster.placement.share.Delay;
 import dev.rondo.cluster.time.ClockComparison;
 import dev.rondo.server.admin.doctor.Layout.Node;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.rondo.server.admin.doctor;
 
-import dev.rondo.cluster.keyspace.Level;
+import dev.rondo.cluster.data.keyspace.Level;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;

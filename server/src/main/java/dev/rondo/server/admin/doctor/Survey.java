@@ -1,7 +1,7 @@
 package dev.rondo.server.admin.doctor;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.gossip.LeaseShare;
+import dev.rondo.cluster.membership.gossip.LeaseShare;
 import dev.rondo.server.admin.doctor.Layout.Node;
 import dev.rondo.server.admin.doctor.Layout.State;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package dev.rondo.server.admin.dumpfile;
 
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.data.keyspace.Keyspace;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.command.Bytes;

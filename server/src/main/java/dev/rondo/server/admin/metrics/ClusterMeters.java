@@ -1,6 +1,6 @@
 package dev.rondo.server.admin.metrics;
 
-import dev.rondo.cluster.transaction.TransactionCounts;
+import dev.rondo.cluster.request.transaction.TransactionCounts;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;

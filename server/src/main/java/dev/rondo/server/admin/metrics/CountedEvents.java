@@ -1,7 +1,7 @@
 package dev.rondo.server.admin.metrics;
 
-import dev.rondo.cluster.keyspace.KeyEvent;
-import dev.rondo.cluster.keyspace.KeyEventListener;
+import dev.rondo.cluster.data.keyspace.KeyEvent;
+import dev.rondo.cluster.data.keyspace.KeyEventListener;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 

@@ -1,6 +1,6 @@
 package dev.rondo.server.admin.metrics;
 
-import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.async.Completions;
 import dev.rondo.storage.engine.DiskStore;
 import java.time.InstantSource;
 import java.util.Objects;

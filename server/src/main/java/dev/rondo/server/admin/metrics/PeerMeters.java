@@ -1,7 +1,7 @@
 package dev.rondo.server.admin.metrics;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.gossip.Member;
+import dev.rondo.cluster.membership.gossip.Member;
 import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.region.Region;
 import io.micrometer.core.instrument.FunctionCounter;

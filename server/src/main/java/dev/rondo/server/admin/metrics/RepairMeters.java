@@ -1,6 +1,6 @@
 package dev.rondo.server.admin.metrics;
 
-import dev.rondo.cluster.antientropy.RepairStatus;
+import dev.rondo.cluster.repair.antientropy.RepairStatus;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;

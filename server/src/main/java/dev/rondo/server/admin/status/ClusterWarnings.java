@@ -1,10 +1,10 @@
 package dev.rondo.server.admin.status;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.Scheduler;
-import dev.rondo.cluster.ring.Plan;
-import dev.rondo.cluster.ring.Topology;
-import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.async.Scheduler;
+import dev.rondo.cluster.network.transport.NodeAddress;
+import dev.rondo.cluster.placement.ring.Plan;
+import dev.rondo.cluster.placement.ring.Topology;
 import dev.rondo.server.acl.User;
 import dev.rondo.server.acl.Users;
 import dev.rondo.server.command.cluster.ClusterReport;

@@ -1,6 +1,6 @@
 package dev.rondo.server.admin.status;
 
-import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.async.Completions;
 import dev.rondo.server.admin.capacity.BigKeys;
 import dev.rondo.server.admin.doctor.Activity;
 import dev.rondo.server.admin.doctor.KeyText;

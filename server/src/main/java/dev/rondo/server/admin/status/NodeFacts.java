@@ -2,8 +2,8 @@ package dev.rondo.server.admin.status;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.undo.RetainedFlush;
+import dev.rondo.cluster.data.keyspace.Keyspace;
+import dev.rondo.cluster.data.undo.RetainedFlush;
 import dev.rondo.server.acl.Users;
 import dev.rondo.server.admin.backup.LastBackup;
 import dev.rondo.server.admin.clustermetadata.FlushEvents;

@@ -1,7 +1,7 @@
 package dev.rondo.server.admin.status;
 
-import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.async.Completions;
 import dev.rondo.server.admin.doctor.Inquiry;
 import dev.rondo.server.admin.doctor.Topic;
 import dev.rondo.server.command.CommandException;

@@ -1,7 +1,7 @@
 package dev.rondo.server.admin.status;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.async.Completions;
 import dev.rondo.server.admin.doctor.Prefixes;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Slots;

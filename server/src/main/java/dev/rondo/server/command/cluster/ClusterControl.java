@@ -1,6 +1,6 @@
 package dev.rondo.server.command.cluster;
 
-import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.data.keyspace.Keyspace;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 

@@ -1,15 +1,15 @@
 package dev.rondo.server.command.cluster;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.gossip.Member;
-import dev.rondo.cluster.gossip.MemberState;
-import dev.rondo.cluster.gossip.MembershipView;
-import dev.rondo.cluster.gossip.MembershipView.Status;
+import dev.rondo.cluster.membership.gossip.Member;
+import dev.rondo.cluster.membership.gossip.MemberState;
+import dev.rondo.cluster.membership.gossip.MembershipView;
+import dev.rondo.cluster.membership.gossip.MembershipView.Status;
+import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.cluster.node.Node;
-import dev.rondo.cluster.ring.Ring;
-import dev.rondo.cluster.ring.Ring.SlotRange;
-import dev.rondo.cluster.ring.RingNode;
-import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.placement.ring.Ring;
+import dev.rondo.cluster.placement.ring.Ring.SlotRange;
+import dev.rondo.cluster.placement.ring.RingNode;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

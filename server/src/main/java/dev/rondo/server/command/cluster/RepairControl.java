@@ -1,6 +1,6 @@
 package dev.rondo.server.command.cluster;
 
-import dev.rondo.cluster.antientropy.RepairStatus;
+import dev.rondo.cluster.repair.antientropy.RepairStatus;
 import java.util.function.Supplier;
 
 /**

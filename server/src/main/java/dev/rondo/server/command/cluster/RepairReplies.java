@@ -1,6 +1,6 @@
 package dev.rondo.server.command.cluster;
 
-import dev.rondo.cluster.antientropy.RepairStatus;
+import dev.rondo.cluster.repair.antientropy.RepairStatus;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.redis.syntax.Arguments;

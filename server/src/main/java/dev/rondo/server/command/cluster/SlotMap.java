@@ -1,6 +1,6 @@
 package dev.rondo.server.command.cluster;
 
-import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.server.command.cluster.ClusterReport.KnownNode;
 import java.util.List;
 import java.util.stream.Stream;

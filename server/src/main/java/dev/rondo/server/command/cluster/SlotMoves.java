@@ -1,6 +1,6 @@
 package dev.rondo.server.command.cluster;
 
-import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.command.cluster.ClusterReport.KnownNode;

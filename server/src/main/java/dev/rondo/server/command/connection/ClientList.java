@@ -1,6 +1,6 @@
 package dev.rondo.server.command.connection;
 
-import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.server.redis.syntax.Numbers;

@@ -1,6 +1,6 @@
 package dev.rondo.server.command.connection;
 
-import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;

@@ -7,8 +7,8 @@ import static dev.rondo.server.command.table.CommandFlag.MOVES;
 import static dev.rondo.server.command.table.CommandFlag.WRITE;
 import static dev.rondo.server.command.table.CommandGroup.GENERIC;
 
-import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.keyspace.LargeValues;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.data.keyspace.LargeValues;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Background;
 import dev.rondo.server.command.CommandException;

@@ -1,8 +1,8 @@
 package dev.rondo.server.command.copy;
 
-import dev.rondo.cluster.keyspace.KeyLocks;
-import dev.rondo.cluster.keyspace.NewCollection;
-import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.data.keyspace.KeyLocks;
+import dev.rondo.cluster.data.keyspace.NewCollection;
+import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.Steps;

@@ -1,7 +1,7 @@
 package dev.rondo.server.command.dispatch;
 
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.data.keyspace.Keyspace;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandTable;

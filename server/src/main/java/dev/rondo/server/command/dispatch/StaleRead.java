@@ -1,6 +1,6 @@
 package dev.rondo.server.command.dispatch;
 
-import dev.rondo.cluster.keyspace.Consistency;
+import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.server.command.replies.FailureKind;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;

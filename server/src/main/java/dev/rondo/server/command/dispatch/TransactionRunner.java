@@ -1,8 +1,8 @@
 package dev.rondo.server.command.dispatch;
 
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.data.keyspace.Keyspace;
+import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import java.util.List;

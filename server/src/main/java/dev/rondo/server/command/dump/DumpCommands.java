@@ -8,10 +8,10 @@ import static dev.rondo.server.command.table.CommandFlag.WRITE;
 import static dev.rondo.server.command.table.CommandGroup.GENERIC;
 import static dev.rondo.server.command.table.CommandGroup.SERVER;
 
-import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.keyspace.KeyEvent;
-import dev.rondo.cluster.keyspace.LargeValues;
-import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.cluster.data.keyspace.Change;
+import dev.rondo.cluster.data.keyspace.KeyEvent;
+import dev.rondo.cluster.data.keyspace.LargeValues;
+import dev.rondo.cluster.data.keyspace.Update;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Background;
 import dev.rondo.server.command.Bytes;

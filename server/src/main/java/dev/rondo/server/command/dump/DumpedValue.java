@@ -1,6 +1,6 @@
 package dev.rondo.server.command.dump;
 
-import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.data.keyspace.Change;
 import dev.rondo.server.command.lists.ListItems;
 import dev.rondo.server.command.replies.LazyList;
 import dev.rondo.server.command.streams.StreamDump;

@@ -1,8 +1,8 @@
 package dev.rondo.server.command.dump;
 
-import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.keyspace.NewCollection;
+import dev.rondo.cluster.data.keyspace.Change;
+import dev.rondo.cluster.data.keyspace.Keyspace;
+import dev.rondo.cluster.data.keyspace.NewCollection;
 import dev.rondo.server.command.Steps;
 import dev.rondo.server.redis.rdb.BadPayloadException;
 import dev.rondo.server.redis.rdb.RdbPayload;

@@ -4,11 +4,11 @@ import static dev.rondo.server.command.table.CommandFlag.NEVER_FORWARDED;
 import static dev.rondo.server.command.table.CommandFlag.WRITE;
 import static dev.rondo.server.command.table.CommandGroup.GENERIC;
 
-import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.keyspace.LargeCommandException;
-import dev.rondo.cluster.keyspace.Transaction;
-import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.data.keyspace.Change;
+import dev.rondo.cluster.data.keyspace.LargeCommandException;
+import dev.rondo.cluster.data.keyspace.Transaction;
+import dev.rondo.cluster.data.keyspace.Update;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;

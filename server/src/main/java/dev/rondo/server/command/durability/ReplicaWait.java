@@ -1,8 +1,8 @@
 package dev.rondo.server.command.durability;
 
-import dev.rondo.cluster.AllOf;
-import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.keyspace.Copies;
+import dev.rondo.cluster.async.AllOf;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.data.keyspace.Copies;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.session.LastWrite;
 import dev.rondo.storage.Done;

@@ -1,7 +1,7 @@
 package dev.rondo.server.command.geo;
 
-import dev.rondo.cluster.keyspace.KeyEvent;
-import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.data.keyspace.KeyEvent;
+import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Handler;

@@ -5,9 +5,9 @@ import static dev.rondo.server.command.table.CommandFlag.READONLY;
 import static dev.rondo.server.command.table.CommandFlag.WRITE;
 import static dev.rondo.server.command.table.CommandGroup.GENERIC;
 
-import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.keyspace.KeyEvent;
-import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.cluster.data.keyspace.Change;
+import dev.rondo.cluster.data.keyspace.KeyEvent;
+import dev.rondo.cluster.data.keyspace.Update;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.table.CommandSpec;

@@ -1,9 +1,9 @@
 package dev.rondo.server.command.lists;
 
-import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.keyspace.Insertion;
-import dev.rondo.cluster.keyspace.KeyEvent;
-import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.data.keyspace.Change;
+import dev.rondo.cluster.data.keyspace.Insertion;
+import dev.rondo.cluster.data.keyspace.KeyEvent;
+import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;

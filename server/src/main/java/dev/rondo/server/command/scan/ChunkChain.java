@@ -1,8 +1,8 @@
 package dev.rondo.server.command.scan;
 
-import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.Loop;
-import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.async.Loop;
+import dev.rondo.cluster.data.keyspace.Keyspace;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.store.ScanChunk;

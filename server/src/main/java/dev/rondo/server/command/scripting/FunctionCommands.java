@@ -1,7 +1,7 @@
 package dev.rondo.server.command.scripting;
 
-import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;

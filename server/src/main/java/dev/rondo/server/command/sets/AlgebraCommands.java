@@ -1,9 +1,9 @@
 package dev.rondo.server.command.sets;
 
-import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.keyspace.KeyEvent;
-import dev.rondo.cluster.keyspace.Transaction;
-import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.cluster.data.keyspace.Change;
+import dev.rondo.cluster.data.keyspace.KeyEvent;
+import dev.rondo.cluster.data.keyspace.Transaction;
+import dev.rondo.cluster.data.keyspace.Update;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;

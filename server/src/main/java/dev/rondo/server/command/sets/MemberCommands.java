@@ -1,8 +1,8 @@
 package dev.rondo.server.command.sets;
 
-import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.keyspace.Insertion;
-import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.data.keyspace.Change;
+import dev.rondo.cluster.data.keyspace.Insertion;
+import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;

@@ -1,6 +1,6 @@
 package dev.rondo.server.command.sets;
 
-import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.data.keyspace.Change;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.RandomElements;

@@ -5,7 +5,7 @@ import static dev.rondo.server.command.table.CommandFlag.FAST;
 import static dev.rondo.server.command.table.CommandFlag.READONLY;
 import static dev.rondo.server.command.table.CommandFlag.WRITE;
 
-import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.data.keyspace.KeyEvent;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Handler;

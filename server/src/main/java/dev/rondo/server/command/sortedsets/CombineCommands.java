@@ -1,7 +1,7 @@
 package dev.rondo.server.command.sortedsets;
 
-import dev.rondo.cluster.keyspace.KeyEvent;
-import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.data.keyspace.KeyEvent;
+import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;

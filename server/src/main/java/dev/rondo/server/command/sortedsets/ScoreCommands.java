@@ -1,6 +1,6 @@
 package dev.rondo.server.command.sortedsets;
 
-import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.data.keyspace.Change;
 import dev.rondo.resp.RealFormat;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;

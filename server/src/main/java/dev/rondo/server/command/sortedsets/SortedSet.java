@@ -1,8 +1,8 @@
 package dev.rondo.server.command.sortedsets;
 
-import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.keyspace.KeyEvent;
-import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.cluster.data.keyspace.Change;
+import dev.rondo.cluster.data.keyspace.KeyEvent;
+import dev.rondo.cluster.data.keyspace.Update;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.TypeChecks;
 import dev.rondo.storage.entry.DataType;

@@ -1,6 +1,6 @@
 package dev.rondo.server.command.strings;
 
-import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.data.keyspace.KeyEvent;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;

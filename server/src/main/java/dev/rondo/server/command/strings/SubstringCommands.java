@@ -1,6 +1,6 @@
 package dev.rondo.server.command.strings;
 
-import dev.rondo.cluster.keyspace.Change;
+import dev.rondo.cluster.data.keyspace.Change;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;

@@ -1,7 +1,7 @@
 package dev.rondo.server.command.table;
 
-import dev.rondo.cluster.keyspace.LargeValues;
-import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.data.keyspace.LargeValues;
+import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.dispatch.TransactionRunner;

@@ -1,10 +1,10 @@
 package dev.rondo.server.command.transactions;
 
 import dev.rondo.cluster.Lists;
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.keyspace.RetryGuard;
-import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.data.keyspace.Keyspace;
+import dev.rondo.cluster.data.keyspace.RetryGuard;
+import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.acl.AccessLog.Context;

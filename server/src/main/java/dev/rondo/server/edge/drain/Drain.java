@@ -1,6 +1,6 @@
 package dev.rondo.server.edge.drain;
 
-import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.server.command.connection.Handoffs;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;

@@ -1,7 +1,7 @@
 package dev.rondo.server.edge.drain;
 
-import dev.rondo.cluster.Scheduler;
-import dev.rondo.cluster.gossip.MemberState;
+import dev.rondo.cluster.async.Scheduler;
+import dev.rondo.cluster.membership.gossip.MemberState;
 import dev.rondo.cluster.node.Node;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package dev.rondo.server.edge.net;
 
-import dev.rondo.cluster.netty.CommitGate;
+import dev.rondo.cluster.network.netty.CommitGate;
 
 /** What the connections of an event loop share. */
 record ClientLoop(

@@ -1,14 +1,14 @@
 package dev.rondo.server.edge.net;
 
-import dev.rondo.cluster.netty.BusContext;
-import dev.rondo.cluster.netty.BusLimits;
-import dev.rondo.cluster.netty.BusListener;
-import dev.rondo.cluster.netty.CommitGates;
-import dev.rondo.cluster.netty.Encryption;
-import dev.rondo.cluster.netty.Identity;
-import dev.rondo.cluster.netty.NettyTransport;
-import dev.rondo.cluster.transport.Inbox;
-import dev.rondo.cluster.transport.Transport;
+import dev.rondo.cluster.network.netty.BusContext;
+import dev.rondo.cluster.network.netty.BusLimits;
+import dev.rondo.cluster.network.netty.BusListener;
+import dev.rondo.cluster.network.netty.CommitGates;
+import dev.rondo.cluster.network.netty.Encryption;
+import dev.rondo.cluster.network.netty.Identity;
+import dev.rondo.cluster.network.netty.NettyTransport;
+import dev.rondo.cluster.network.transport.Inbox;
+import dev.rondo.cluster.network.transport.Transport;
 import java.net.BindException;
 import java.security.SecureRandom;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.rondo.server.edge.net;
 
-import dev.rondo.cluster.netty.NameResolver;
-import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.network.netty.NameResolver;
+import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.resp.RequestEncoder;
 import dev.rondo.server.command.dump.OtherServers;
 import dev.rondo.storage.Completion;

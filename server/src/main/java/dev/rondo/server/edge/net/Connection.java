@@ -1,7 +1,7 @@
 package dev.rondo.server.edge.net;
 
-import dev.rondo.cluster.netty.LoopAffinity;
-import dev.rondo.cluster.netty.LoopBalancer;
+import dev.rondo.cluster.network.netty.LoopAffinity;
+import dev.rondo.cluster.network.netty.LoopBalancer;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.session.ClientConnection;

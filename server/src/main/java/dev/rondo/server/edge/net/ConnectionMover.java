@@ -1,6 +1,6 @@
 package dev.rondo.server.edge.net;
 
-import dev.rondo.cluster.netty.LoopAffinity;
+import dev.rondo.cluster.network.netty.LoopAffinity;
 import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.server.command.table.CommandSpec;
 

@@ -1,6 +1,6 @@
 package dev.rondo.server.edge.net;
 
-import dev.rondo.cluster.netty.CommitGate;
+import dev.rondo.cluster.network.netty.CommitGate;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;

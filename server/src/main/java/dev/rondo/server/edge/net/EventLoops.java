@@ -1,9 +1,9 @@
 package dev.rondo.server.edge.net;
 
-import dev.rondo.cluster.netty.CommitGates;
-import dev.rondo.cluster.netty.CorrectedEpoll;
-import dev.rondo.cluster.netty.LoopBalancer;
-import dev.rondo.cluster.transport.Iterations;
+import dev.rondo.cluster.network.netty.CommitGates;
+import dev.rondo.cluster.network.netty.CorrectedEpoll;
+import dev.rondo.cluster.network.netty.LoopBalancer;
+import dev.rondo.cluster.network.transport.Iterations;
 import dev.rondo.storage.store.Store;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;

@@ -1,8 +1,8 @@
 package dev.rondo.server.edge.net;
 
-import dev.rondo.cluster.netty.CommitGate;
-import dev.rondo.cluster.netty.KeepAlive;
-import dev.rondo.cluster.netty.LoopBalancer;
+import dev.rondo.cluster.network.netty.CommitGate;
+import dev.rondo.cluster.network.netty.KeepAlive;
+import dev.rondo.cluster.network.netty.LoopBalancer;
 import dev.rondo.server.edge.tls.Tls;
 import dev.rondo.server.session.Session;
 import io.netty.buffer.Unpooled;

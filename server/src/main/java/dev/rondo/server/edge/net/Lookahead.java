@@ -1,6 +1,6 @@
 package dev.rondo.server.edge.net;
 
-import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.data.keyspace.Keyspace;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.storage.key.Key;

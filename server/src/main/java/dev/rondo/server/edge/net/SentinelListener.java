@@ -1,6 +1,6 @@
 package dev.rondo.server.edge.net;
 
-import dev.rondo.cluster.netty.KeepAlive;
+import dev.rondo.cluster.network.netty.KeepAlive;
 import dev.rondo.server.edge.sentinel.Sentinel;
 import dev.rondo.server.edge.tls.Tls;
 import io.netty.channel.Channel;

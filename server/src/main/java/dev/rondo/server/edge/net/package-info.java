@@ -6,9 +6,9 @@
  *
  * <p>In one iteration of an event loop, the requests of many connections are read and run, and each
  * reply is encoded into its connection's buffer. At the end of the iteration the {@link
- * dev.rondo.cluster.netty.CommitGate} commits all changes at once, and then the buffers are sent.
- * So no reply reports a write that is not committed. Commands on keys run in small groups, whose
- * rows the {@code Lookahead} prefetches.
+ * dev.rondo.cluster.network.netty.CommitGate} commits all changes at once, and then the buffers are
+ * sent. So no reply reports a write that is not committed. Commands on keys run in small groups,
+ * whose rows the {@code Lookahead} prefetches.
  *
  * <p>A request that waits for the disk or for other nodes keeps its position: {@link
  * dev.rondo.server.edge.net.ReplyQueue} holds back the replies after it. Meanwhile, later requests

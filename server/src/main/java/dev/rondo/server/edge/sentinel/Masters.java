@@ -1,8 +1,8 @@
 package dev.rondo.server.edge.sentinel;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.gossip.Member;
-import dev.rondo.cluster.gossip.MemberState;
+import dev.rondo.cluster.membership.gossip.Member;
+import dev.rondo.cluster.membership.gossip.MemberState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;

@@ -1,10 +1,10 @@
 package dev.rondo.server.edge.sentinel;
 
-import dev.rondo.cluster.gossip.Member;
-import dev.rondo.cluster.gossip.MembershipView;
+import dev.rondo.cluster.membership.gossip.Member;
+import dev.rondo.cluster.membership.gossip.MembershipView;
 import dev.rondo.cluster.node.Node;
-import dev.rondo.cluster.ring.Ring;
-import dev.rondo.cluster.ring.RingNode;
+import dev.rondo.cluster.placement.ring.Ring;
+import dev.rondo.cluster.placement.ring.RingNode;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.FailoverSettings;
 import java.util.List;

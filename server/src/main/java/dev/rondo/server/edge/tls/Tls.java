@@ -1,7 +1,7 @@
 package dev.rondo.server.edge.tls;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.rondo.cluster.netty.Encryption;
+import dev.rondo.cluster.network.netty.Encryption;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.Setting;

@@ -2,9 +2,9 @@ package dev.rondo.server.keyspace.blocking;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.Scheduler;
-import dev.rondo.cluster.replica.PutListener;
-import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.async.Scheduler;
+import dev.rondo.cluster.data.replica.PutListener;
+import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;

@@ -4,7 +4,7 @@
  * <p>A {@code BlockingCall} is a series of attempts. {@link
  * dev.rondo.server.keyspace.blocking.BlockedClients} makes the first one immediately, and another
  * one when a key of the client has changed on this node ({@link
- * dev.rondo.cluster.replica.PutListener}), in the order in which the clients began to wait. An
+ * dev.rondo.cluster.data.replica.PutListener}), in the order in which the clients began to wait. An
  * attempt runs on its client's event loop and is routed like any command. {@link
  * dev.rondo.server.keyspace.blocking.AwaitedKeys} answers nodes that have no copy of a key but
  * clients that wait for it.

@@ -2,8 +2,8 @@ package dev.rondo.server.keyspace.events;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.gossip.LeaseShare;
-import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.membership.gossip.LeaseShare;
+import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.server.keyspace.events.UnpublishedExpiries.Expiry;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;

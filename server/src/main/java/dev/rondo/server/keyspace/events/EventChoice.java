@@ -1,6 +1,6 @@
 package dev.rondo.server.keyspace.events;
 
-import dev.rondo.cluster.keyspace.KeyEvent;
+import dev.rondo.cluster.data.keyspace.KeyEvent;
 import dev.rondo.server.config.KeyspaceEvents;
 import dev.rondo.server.config.KeyspaceEvents.EventClass;
 import java.util.EnumSet;

@@ -1,7 +1,7 @@
 package dev.rondo.server.keyspace.events;
 
-import dev.rondo.cluster.keyspace.KeyEvent;
-import dev.rondo.cluster.keyspace.KeyEventListener;
+import dev.rondo.cluster.data.keyspace.KeyEvent;
+import dev.rondo.cluster.data.keyspace.KeyEventListener;
 import dev.rondo.server.config.KeyspaceEvents;
 import dev.rondo.server.session.Subscriptions;
 import dev.rondo.storage.entry.Entry;

@@ -1,9 +1,9 @@
 package dev.rondo.server.keyspace.events;
 
-import dev.rondo.cluster.antientropy.TakeoverSync;
+import dev.rondo.cluster.data.replica.Replica;
+import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.node.Node;
-import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.repair.antientropy.TakeoverSync;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.storage.entry.Entry;

@@ -1,10 +1,10 @@
 package dev.rondo.server.keyspace.eviction;
 
-import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.keyspace.KeyEvent;
-import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.keyspace.Update;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.data.keyspace.Change;
+import dev.rondo.cluster.data.keyspace.KeyEvent;
+import dev.rondo.cluster.data.keyspace.Keyspace;
+import dev.rondo.cluster.data.keyspace.Update;
 import dev.rondo.server.config.EvictionPolicy;
 import dev.rondo.server.keyspace.eviction.Search.Candidate;
 import dev.rondo.storage.Completion;

@@ -1,6 +1,6 @@
 package dev.rondo.server.keyspace.eviction;
 
-import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.data.keyspace.Keyspace;
 import dev.rondo.server.command.dispatch.DataLimit;
 import dev.rondo.server.config.EvictionPolicy;
 import dev.rondo.storage.key.Key;

@@ -1,7 +1,7 @@
 package dev.rondo.server.keyspace.expiry;
 
-import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.keyspace.Keyspace;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.data.keyspace.Keyspace;
 import dev.rondo.server.command.hashes.HashCommands;
 import dev.rondo.server.session.ClientPause;
 import dev.rondo.storage.Completion;

@@ -1,8 +1,8 @@
 package dev.rondo.server.routing.metadata;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.async.Completions;
 import dev.rondo.server.metadata.Exchange;
 import dev.rondo.server.metadata.Items;
 import dev.rondo.server.metadata.Metadata;

@@ -1,6 +1,6 @@
 package dev.rondo.server.routing.peer;
 
-import dev.rondo.cluster.keyspace.Fence;
+import dev.rondo.cluster.data.keyspace.Fence;
 
 /**
  * When a forwarded request arrived, and how long its sender waits.

@@ -1,10 +1,10 @@
 package dev.rondo.server.routing.peer;
 
-import dev.rondo.cluster.transport.Declarations;
-import dev.rondo.cluster.transport.FieldReader;
-import dev.rondo.cluster.transport.FieldWriter;
-import dev.rondo.cluster.transport.Kind;
-import dev.rondo.cluster.transport.MalformedMessageException;
+import dev.rondo.cluster.network.transport.Declarations;
+import dev.rondo.cluster.network.transport.FieldReader;
+import dev.rondo.cluster.network.transport.FieldWriter;
+import dev.rondo.cluster.network.transport.Kind;
+import dev.rondo.cluster.network.transport.MalformedMessageException;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.storage.StoreException;

@@ -2,9 +2,9 @@ package dev.rondo.server.routing.peer;
 
 import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.Lists;
-import dev.rondo.cluster.transport.FieldReader;
-import dev.rondo.cluster.transport.FieldWriter;
-import dev.rondo.cluster.transport.MalformedMessageException;
+import dev.rondo.cluster.network.transport.FieldReader;
+import dev.rondo.cluster.network.transport.FieldWriter;
+import dev.rondo.cluster.network.transport.MalformedMessageException;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.storage.StoreException;

@@ -2,12 +2,12 @@ package dev.rondo.server.routing.peer;
 
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.transport.FieldReader;
-import dev.rondo.cluster.transport.FieldWriter;
-import dev.rondo.cluster.transport.Kind;
-import dev.rondo.cluster.transport.MalformedMessageException;
+import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.network.transport.FieldReader;
+import dev.rondo.cluster.network.transport.FieldWriter;
+import dev.rondo.cluster.network.transport.Kind;
+import dev.rondo.cluster.network.transport.MalformedMessageException;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.acl.ForeignAccounts;
 import dev.rondo.server.command.Bytes;

@@ -1,7 +1,7 @@
 package dev.rondo.server.routing.peer;
 
 import dev.rondo.cluster.Feature;
-import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.cluster.network.transport.FieldWriter;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.storage.WriteOutcome;

@@ -2,8 +2,8 @@ package dev.rondo.server.routing.peer;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.forward.Forwarder;
-import dev.rondo.cluster.transport.Batcher;
+import dev.rondo.cluster.network.transport.Batcher;
+import dev.rondo.cluster.request.forward.Forwarder;
 import dev.rondo.storage.Completion;
 import java.util.List;
 import java.util.function.Function;

@@ -1,13 +1,13 @@
 package dev.rondo.server.routing.peer;
 
-import dev.rondo.cluster.Answers;
-import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.Loop;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.Scheduler;
-import dev.rondo.cluster.forward.Forwarder;
-import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.peer.RetryBudget;
+import dev.rondo.cluster.async.Answers;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.async.Loop;
+import dev.rondo.cluster.async.Scheduler;
+import dev.rondo.cluster.network.peer.ClusterState;
+import dev.rondo.cluster.network.peer.RetryBudget;
+import dev.rondo.cluster.request.forward.Forwarder;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import java.util.Collection;

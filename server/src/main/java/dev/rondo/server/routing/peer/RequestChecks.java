@@ -1,7 +1,7 @@
 package dev.rondo.server.routing.peer;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.transport.MalformedMessageException;
+import dev.rondo.cluster.network.transport.MalformedMessageException;
 import dev.rondo.server.session.ClientPause;
 import dev.rondo.storage.Completion;
 import java.time.InstantSource;

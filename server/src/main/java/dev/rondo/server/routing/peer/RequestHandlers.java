@@ -1,7 +1,7 @@
 package dev.rondo.server.routing.peer;
 
-import dev.rondo.cluster.transport.Handlers;
-import dev.rondo.cluster.transport.Handlers.Handler;
+import dev.rondo.cluster.network.transport.Handlers;
+import dev.rondo.cluster.network.transport.Handlers.Handler;
 import dev.rondo.storage.Completion;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;

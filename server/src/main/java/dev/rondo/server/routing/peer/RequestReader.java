@@ -1,7 +1,7 @@
 package dev.rondo.server.routing.peer;
 
-import dev.rondo.cluster.transport.FieldReader;
-import dev.rondo.cluster.transport.MalformedMessageException;
+import dev.rondo.cluster.network.transport.FieldReader;
+import dev.rondo.cluster.network.transport.MalformedMessageException;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.session.WatchedKeys;

@@ -1,9 +1,9 @@
 package dev.rondo.server.routing.pubsub;
 
-import dev.rondo.cluster.Answers;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.async.Answers;
+import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.server.command.pubsub.Broadcast;
 import dev.rondo.server.routing.peer.ForwardReplyCodec;
 import dev.rondo.server.routing.peer.ForwardRequest;

@@ -1,8 +1,8 @@
 package dev.rondo.server.routing.pubsub;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.forward.Forwarder;
-import dev.rondo.cluster.peer.ClusterState;
+import dev.rondo.cluster.network.peer.ClusterState;
+import dev.rondo.cluster.request.forward.Forwarder;
 import dev.rondo.server.keyspace.events.KeyNotification;
 import dev.rondo.server.keyspace.events.RemoteSubscribers;
 import dev.rondo.server.routing.peer.ForwardRequest;

@@ -1,8 +1,8 @@
 package dev.rondo.server.routing.pubsub;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.async.Completions;
 import dev.rondo.server.routing.peer.ChannelFilter;
 import dev.rondo.server.routing.peer.ForwardReplyCodec;
 import dev.rondo.server.routing.peer.ForwardRequest;

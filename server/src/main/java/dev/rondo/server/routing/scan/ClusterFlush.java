@@ -1,8 +1,8 @@
 package dev.rondo.server.routing.scan;
 
-import dev.rondo.cluster.Answers;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.flush.FlushMember;
+import dev.rondo.cluster.async.Answers;
+import dev.rondo.cluster.data.flush.FlushMember;
 import dev.rondo.server.routing.peer.ForwardRequest;
 import dev.rondo.server.routing.peer.Peers;
 import dev.rondo.storage.Completion;

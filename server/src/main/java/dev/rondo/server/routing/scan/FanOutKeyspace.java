@@ -1,14 +1,14 @@
 package dev.rondo.server.routing.scan;
 
-import dev.rondo.cluster.Answers;
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.keyspace.DelegatingKeyspace;
-import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.async.Answers;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.data.keyspace.DelegatingKeyspace;
+import dev.rondo.cluster.data.keyspace.Keyspace;
+import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.data.replica.Replica;
+import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.server.routing.peer.ForwardReplyCodec;
 import dev.rondo.server.routing.peer.ForwardRequest;
 import dev.rondo.server.routing.peer.Peers;

@@ -1,7 +1,7 @@
 package dev.rondo.server.routing.scan;
 
-import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.server.keyspace.blocking.AwaitedKeys;
 import dev.rondo.server.routing.peer.Arrival;
 import dev.rondo.server.routing.peer.ForwardReplyCodec;

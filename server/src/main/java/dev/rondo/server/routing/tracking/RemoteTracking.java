@@ -1,11 +1,11 @@
 package dev.rondo.server.routing.tracking;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.rondo.cluster.Answers;
-import dev.rondo.cluster.Completions;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.replica.PutListener;
+import dev.rondo.cluster.async.Answers;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.data.replica.PutListener;
+import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.server.routing.peer.ForwardReplyCodec;
 import dev.rondo.server.routing.peer.ForwardRequest;
 import dev.rondo.server.routing.peer.Outbox;

@@ -1,6 +1,6 @@
 package dev.rondo.server.session.tracking;
 
-import dev.rondo.cluster.replica.PutListener;
+import dev.rondo.cluster.data.replica.PutListener;
 import dev.rondo.server.session.OwnChange;
 import dev.rondo.server.session.ReadTracker;
 import dev.rondo.server.session.Session;

@@ -4,7 +4,7 @@
  *
  * <p>{@link dev.rondo.server.session.tracking.TrackedKeys} records which client reads which key,
  * before the read. It receives every change of this node's copies as a {@link
- * dev.rondo.cluster.replica.PutListener}, and sends {@link
+ * dev.rondo.cluster.data.replica.PutListener}, and sends {@link
  * dev.rondo.server.session.tracking.Invalidations}. A node without a copy of a key is notified by
  * the node that coordinates the key's writes; see {@code RemoteTracking} in {@code
  * dev.rondo.server.routing}.

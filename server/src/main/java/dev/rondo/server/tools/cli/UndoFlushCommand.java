@@ -1,7 +1,7 @@
 package dev.rondo.server.tools.cli;
 
-import dev.rondo.cluster.undo.RetainedFlush;
-import dev.rondo.cluster.undo.UndoOutcome;
+import dev.rondo.cluster.data.undo.RetainedFlush;
+import dev.rondo.cluster.data.undo.UndoOutcome;
 import dev.rondo.server.admin.doctor.FlushReport;
 import dev.rondo.server.json.JsonReader;
 import dev.rondo.server.redis.bulk.RetryPolicy;

@@ -1,8 +1,8 @@
 package dev.rondo.server.tools.cli;
 
-import dev.rondo.cluster.undo.UndoOutcome;
-import dev.rondo.cluster.undo.UndoProgress;
-import dev.rondo.cluster.undo.UndoScope;
+import dev.rondo.cluster.data.undo.UndoOutcome;
+import dev.rondo.cluster.data.undo.UndoProgress;
+import dev.rondo.cluster.data.undo.UndoScope;
 import dev.rondo.server.json.JsonReader;
 import dev.rondo.server.redis.bulk.RetryPolicy;
 import dev.rondo.server.redis.reply.RedisValue;

@@ -1,6 +1,6 @@
 package dev.rondo.server.tools.restore;
 
-import dev.rondo.cluster.transaction.SavedTransactions;
+import dev.rondo.cluster.request.transaction.SavedTransactions;
 import dev.rondo.server.admin.backup.OwnedSlots;
 import dev.rondo.storage.engine.CheckpointReader;
 import dev.rondo.storage.entry.Entry;

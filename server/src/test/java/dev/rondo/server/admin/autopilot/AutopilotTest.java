@@ -3,7 +3,7 @@ package dev.rondo.server.admin.autopilot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.ringchange.PlanRefusedException;
+import dev.rondo.cluster.placement.ringchange.PlanRefusedException;
 import dev.rondo.server.admin.doctor.Facts;
 import dev.rondo.server.admin.doctor.Layout;
 import dev.rondo.server.admin.doctor.Layouts;

@@ -3,7 +3,7 @@ package dev.rondo.server.admin.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.rondo.cluster.Completions;
+import dev.rondo.cluster.async.Completions;
 import dev.rondo.server.admin.backup.BackupWriter.Written;
 import dev.rondo.server.admin.backup.NodeBackups.Options;
 import dev.rondo.server.admin.backup.SnapshotSteps.Step;

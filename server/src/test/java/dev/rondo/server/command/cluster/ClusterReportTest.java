@@ -5,8 +5,8 @@ import static dev.rondo.server.command.cluster.ClusterFixture.TWO;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.gossip.MemberState;
-import dev.rondo.cluster.gossip.MembershipView.Status;
+import dev.rondo.cluster.membership.gossip.MemberState;
+import dev.rondo.cluster.membership.gossip.MembershipView.Status;
 import org.junit.jupiter.api.Test;
 
 /** The node that reports is in the east, and node 4 waits to join. */

@@ -5,9 +5,9 @@ import static dev.rondo.server.command.cluster.ClusterFixture.THREE;
 import static dev.rondo.server.command.cluster.ClusterFixture.TWO;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.gossip.MemberState;
-import dev.rondo.cluster.gossip.MembershipView.Status;
-import dev.rondo.cluster.ring.Ring.SlotRange;
+import dev.rondo.cluster.membership.gossip.MemberState;
+import dev.rondo.cluster.membership.gossip.MembershipView.Status;
+import dev.rondo.cluster.placement.ring.Ring.SlotRange;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.command.Clients;
 import dev.rondo.server.command.Clients.Client;

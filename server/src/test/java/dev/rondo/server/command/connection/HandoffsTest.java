@@ -2,7 +2,7 @@ package dev.rondo.server.command.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.server.command.Clients;
 import dev.rondo.server.command.Clients.Client;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,11 +1,11 @@
 package dev.rondo.server.command.scripting;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.keyspace.Transaction;
-import dev.rondo.cluster.scratch.LocalTransaction;
-import dev.rondo.cluster.scratch.OpenTransaction;
+import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.data.keyspace.Keyspace;
+import dev.rondo.cluster.data.keyspace.Transaction;
+import dev.rondo.cluster.request.scratch.LocalTransaction;
+import dev.rondo.cluster.request.scratch.OpenTransaction;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandHarness;

@@ -3,8 +3,8 @@ package dev.rondo.server.edge.net;
 import static dev.rondo.server.edge.net.NetFixture.bulk;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.netty.LoopAffinity;
-import dev.rondo.cluster.netty.LoopBalancer;
+import dev.rondo.cluster.network.netty.LoopAffinity;
+import dev.rondo.cluster.network.netty.LoopBalancer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.embedded.EmbeddedChannel;

@@ -3,7 +3,7 @@ package dev.rondo.server.edge.net;
 import static dev.rondo.server.edge.net.NetFixture.bulk;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.netty.CommitGate;
+import dev.rondo.cluster.network.netty.CommitGate;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.store.Store.Commit;
 import java.io.IOException;

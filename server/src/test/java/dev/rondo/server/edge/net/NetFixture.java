@@ -2,13 +2,13 @@ package dev.rondo.server.edge.net;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.netty.CommitGate;
-import dev.rondo.cluster.netty.LoopBalancer;
-import dev.rondo.cluster.replica.Replica;
-import dev.rondo.cluster.vectorclock.Deletions;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.data.keyspace.Keyspace;
+import dev.rondo.cluster.data.replica.Replica;
+import dev.rondo.cluster.data.vectorclock.Deletions;
+import dev.rondo.cluster.network.netty.CommitGate;
+import dev.rondo.cluster.network.netty.LoopBalancer;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.command.CommandException;

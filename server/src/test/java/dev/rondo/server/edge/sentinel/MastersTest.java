@@ -7,8 +7,8 @@ import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.gossip.Member;
-import dev.rondo.cluster.gossip.MemberState;
+import dev.rondo.cluster.membership.gossip.Member;
+import dev.rondo.cluster.membership.gossip.MemberState;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;

@@ -2,13 +2,13 @@ package dev.rondo.server.keyspace.blocking;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.Scheduler;
-import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.keyspace.Update;
-import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.async.Scheduler;
+import dev.rondo.cluster.data.keyspace.Change;
+import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.data.keyspace.Update;
+import dev.rondo.cluster.data.replica.Replica;
+import dev.rondo.cluster.data.vectorclock.Deletions;
 import dev.rondo.cluster.simulation.HeapStores;
-import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandHarness.SettableClock;
 import dev.rondo.server.command.lists.ListItems;

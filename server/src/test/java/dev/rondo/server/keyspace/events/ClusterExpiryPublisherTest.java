@@ -3,8 +3,8 @@ package dev.rondo.server.keyspace.events;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.peer.ClusterState;
-import dev.rondo.cluster.transport.NodeAddress;
+import dev.rondo.cluster.network.peer.ClusterState;
+import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.SingleElement;

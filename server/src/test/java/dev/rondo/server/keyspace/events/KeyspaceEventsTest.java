@@ -3,10 +3,10 @@ package dev.rondo.server.keyspace.events;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import dev.rondo.cluster.keyspace.KeyEvent;
-import dev.rondo.cluster.keyspace.KeyEventListener;
-import dev.rondo.cluster.replica.PutListener;
-import dev.rondo.cluster.replica.Replica;
+import dev.rondo.cluster.data.keyspace.KeyEvent;
+import dev.rondo.cluster.data.keyspace.KeyEventListener;
+import dev.rondo.cluster.data.replica.PutListener;
+import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandHarness;
 import dev.rondo.server.command.CommonRows;

@@ -2,8 +2,8 @@ package dev.rondo.server.command.scripting.functions;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.rondo.cluster.transport.FieldReader;
-import dev.rondo.cluster.transport.FieldWriter;
+import dev.rondo.cluster.network.transport.FieldReader;
+import dev.rondo.cluster.network.transport.FieldWriter;
 import dev.rondo.server.command.scripting.runtime.Script;
 import dev.rondo.server.metadata.TextField;
 import dev.rondo.server.redis.lua.LuaState;

@@ -1,6 +1,6 @@
 package dev.rondo.server.command.scripting.runtime;
 
-import dev.rondo.cluster.scratch.ScratchMemory;
+import dev.rondo.cluster.request.scratch.ScratchMemory;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;

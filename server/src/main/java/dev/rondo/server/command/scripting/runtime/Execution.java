@@ -1,8 +1,8 @@
 package dev.rondo.server.command.scripting.runtime;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.scratch.ScratchMemory;
+import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.request.scratch.ScratchMemory;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.PostponedLines;
 import dev.rondo.storage.StoreException;

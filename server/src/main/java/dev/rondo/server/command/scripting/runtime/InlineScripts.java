@@ -1,8 +1,8 @@
 package dev.rondo.server.command.scripting.runtime;
 
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.keyspace.Transaction;
+import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.data.keyspace.Keyspace;
+import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.server.redis.lua.Dialect;
 import dev.rondo.server.redis.lua.LuaState;
 import dev.rondo.storage.Completion;

@@ -1,13 +1,13 @@
 package dev.rondo.server.command.scripting.runtime;
 
-import dev.rondo.cluster.Completions;
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.keyspace.Fence;
-import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.keyspace.Transaction;
-import dev.rondo.cluster.scratch.GroupCommit;
-import dev.rondo.cluster.scratch.OpenTransaction;
-import dev.rondo.cluster.scratch.ScratchView;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.data.keyspace.Fence;
+import dev.rondo.cluster.data.keyspace.Keyspace;
+import dev.rondo.cluster.data.keyspace.Transaction;
+import dev.rondo.cluster.request.scratch.GroupCommit;
+import dev.rondo.cluster.request.scratch.OpenTransaction;
+import dev.rondo.cluster.request.scratch.ScratchView;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;

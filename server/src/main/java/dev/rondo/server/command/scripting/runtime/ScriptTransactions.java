@@ -1,10 +1,10 @@
 package dev.rondo.server.command.scripting.runtime;
 
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.keyspace.Keyspace;
-import dev.rondo.cluster.keyspace.Transaction;
-import dev.rondo.cluster.scratch.OpenTransaction;
-import dev.rondo.cluster.scratch.ScratchMemory;
+import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.data.keyspace.Keyspace;
+import dev.rondo.cluster.data.keyspace.Transaction;
+import dev.rondo.cluster.request.scratch.OpenTransaction;
+import dev.rondo.cluster.request.scratch.ScratchMemory;
 import dev.rondo.server.command.dispatch.TransactionRunner;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;

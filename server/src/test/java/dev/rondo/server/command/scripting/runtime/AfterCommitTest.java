@@ -2,7 +2,7 @@ package dev.rondo.server.command.scripting.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.scratch.ScratchMemory;
+import dev.rondo.cluster.request.scratch.ScratchMemory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

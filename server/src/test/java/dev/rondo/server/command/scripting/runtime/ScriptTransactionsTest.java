@@ -2,15 +2,15 @@ package dev.rondo.server.command.scripting.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.keyspace.Change;
-import dev.rondo.cluster.keyspace.Consistency;
-import dev.rondo.cluster.keyspace.Level;
-import dev.rondo.cluster.keyspace.Transaction;
-import dev.rondo.cluster.keyspace.Update;
-import dev.rondo.cluster.replica.Replica;
-import dev.rondo.cluster.scratch.LocalTransaction;
+import dev.rondo.cluster.data.keyspace.Change;
+import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.data.keyspace.Transaction;
+import dev.rondo.cluster.data.keyspace.Update;
+import dev.rondo.cluster.data.replica.Replica;
+import dev.rondo.cluster.data.vectorclock.Deletions;
+import dev.rondo.cluster.request.scratch.LocalTransaction;
 import dev.rondo.cluster.simulation.HeapStores;
-import dev.rondo.cluster.vectorclock.Deletions;
 import dev.rondo.server.redis.lua.Dialect;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Patience;

@@ -1,0 +1,41 @@
+package dev.rondo.cluster.async;
+
+import dev.rondo.storage.Completion;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes everything on to another completion, including the questions of the store. So an override
+ * of {@link #success} must keep what {@link #borrows} and {@link #mayReadAgain} promise.
+ */
+public abstract class DelegatingCompletion<T extends @Nullable Object> implements Completion<T> {
+  private final Completion<T> delegate;
+
+  protected DelegatingCompletion(Completion<T> delegate) {
+    this.delegate = delegate;
+  }
+
+  @Override
+  public void success(T value) {
+    delegate.success(value);
+  }
+
+  @Override
+  public void failure(Throwable cause) {
+    delegate.failure(cause);
+  }
+
+  @Override
+  public boolean borrows() {
+    return delegate.borrows();
+  }
+
+  @Override
+  public boolean mayReadAgain() {
+    return delegate.mayReadAgain();
+  }
+
+  @Override
+  public boolean isAbandoned() {
+    return delegate.isAbandoned();
+  }
+}

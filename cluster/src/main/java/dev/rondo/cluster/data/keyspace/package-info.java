@@ -1,0 +1,11 @@
+/**
+ * What command handlers see of the data: the {@link dev.rondo.cluster.data.keyspace.Keyspace}, the
+ * pure updates and transactions that change it, the locks and turns that these wait for, and the
+ * consistency levels of a request.
+ *
+ * <p>In this module it may use {@code ring}.
+ */
+@NullMarked
+package dev.rondo.cluster.data.keyspace;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,208 @@
+package dev.rondo.cluster.data.vectorclock;
+
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.CausalHistory;
+import dev.rondo.storage.version.GenerationNotes;
+import dev.rondo.storage.version.LeaseActors;
+import dev.rondo.storage.version.RowVersion;
+import dev.rondo.storage.version.VectorClock;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Derives the {@link GenerationNotes} of a write: {@code cluster/REGIONS.md}. Only a cluster with
+ * several regions begins to keep them. Thread-safe.
+ */
+public final class GenerationRules {
+  private volatile BooleanSupplier hasRegions = () -> false;
+  private volatile BooleanSupplier keepsHistories = () -> false;
+  private volatile Predicate<Key> hasFinalDeletion = key -> false;
+  private volatile Predicate<Key> hasCounterRule = key -> false;
+
+  /** What a write does to its key. */
+  public enum Kind {
+    /** It puts elements of a collection. */
+    ADDITION,
+    /** It replaces the whole value. */
+    REPLACEMENT,
+    /** It replaces the whole value only because the key exists, as SET XX does. */
+    CONDITIONAL_REPLACEMENT,
+    /** It removes elements, or changes the TTL. */
+    NO_ADDITION,
+    DELETION,
+    EVICTION,
+    WRITE_BACK
+  }
+
+  /**
+   * A write, as far as the notes depend on it.
+   *
+   * @param keepsExpiry whether its command neither sets nor clears the TTL
+   * @param term of its lease, if earlier terms may have left failed writes; otherwise 0
+   * @param seen the changes on which it was decided; null for all of the stored row
+   * @param nowMillis the cluster's time, because times of creation are compared with expiries
+   */
+  public record Write(
+      Key key,
+      Kind kind,
+      boolean keepsExpiry,
+      long actor,
+      long term,
+      @Nullable VectorClock seen,
+      long nowMillis) {}
+
+  /**
+   * Sets the tests for when writes get notes.
+   *
+   * @param regions whether the cluster has several regions
+   * @param histories whether all nodes can read a {@link CausalHistory}, and the tally of a counter
+   */
+  public void applyWhile(BooleanSupplier regions, BooleanSupplier histories) {
+    hasRegions = regions;
+    keepsHistories = histories;
+  }
+
+  /** Sets the keys whose deletion beats all concurrent updates. */
+  public void finalDeletionOf(Predicate<Key> keys) {
+    hasFinalDeletion = keys;
+  }
+
+  /** Sets the keys whose increments add up between regions. */
+  public void sumCountersOf(Predicate<Key> keys) {
+    hasCounterRule = keys;
+  }
+
+  /** Whether the increments of a key merge as such. */
+  public boolean sumsCounters(Key key) {
+    return hasCounterRule.test(key) && hasRegions.getAsBoolean() && keepsHistories();
+  }
+
+  /** Whether the upgrade is complete after which rows get histories, and effects keep TTLs. */
+  public boolean keepsHistories() {
+    return keepsHistories.getAsBoolean();
+  }
+
+  /** Whether writes to a row get the notes. */
+  public boolean applyTo(@Nullable Entry stored) {
+    return hasRegions.getAsBoolean() || Entry.versionOf(stored).isRegional();
+  }
+
+  /** Whether a write that was decided on an existing key yields to the deletion that it finds. */
+  public boolean loses(Key key, @Nullable Entry stored, Kind kind) {
+    if (stored == null || !stored.isTombstone() || stored.hasLapsed()) {
+      return false;
+    }
+    CausalHistory history = stored.version().history();
+    boolean isDeleted =
+        history.hasDeleted(history.firm())
+            || (stored.version().generations().deleted() != 0 && history.emptied().size() == 0);
+    return isDeleted && !isFirm(key, kind);
+  }
+
+  /** Whether a write to an existing key survives a concurrent deletion. */
+  private boolean isFirm(Key key, Kind kind) {
+    return (kind == Kind.ADDITION || kind == Kind.REPLACEMENT)
+        && (key.isHidden() || !hasFinalDeletion.test(key));
+  }
+
+  /** A new version with its notes, and with the time of creation of its generation. */
+  public Entry noted(@Nullable Entry stored, Entry written, Write write) {
+    boolean hasHistory =
+        keepsHistories.getAsBoolean() || written.version().generations().history() != null;
+    boolean isLive = stored != null && stored.isLive(write.nowMillis());
+    boolean creates = !isLive && !written.isTombstone() && write.kind() != Kind.WRITE_BACK;
+    boolean isFirm = creates || (isLive && isFirm(write.key(), write.kind()));
+    GenerationNotes notes =
+        hasHistory
+            ? written.version().generations().with(historyAfter(stored, written, write, isFirm))
+            : format10NotesAfter(stored, written, write, isFirm);
+    long created = written.createdMillis();
+    if (creates) {
+      created = notes.next(write.nowMillis());
+    } else if (stored != null && write.kind() == Kind.EVICTION) {
+      created = stored.createdMillis();
+    } else if (stored != null && !isLive && write.kind() != Kind.DELETION) {
+      created = stored.createdMillis(); // the key stays lapsed
+    }
+    // with a history, no ended generation can leave its TTL, so a creation need not outbid that
+    boolean hasNoTtl = hasHistory && creates && write.keepsExpiry() && !written.hasExpiry();
+    return new Entry(
+        written.type(),
+        written.version().with(notes),
+        written.expireAtMillis(),
+        hasNoTtl ? 0 : written.expiryHybridTime(),
+        created,
+        written.elements());
+  }
+
+  private static CausalHistory historyAfter(
+      @Nullable Entry stored, Entry written, Write write, boolean isFirm) {
+    RowVersion before = Entry.versionOf(stored);
+    long actor = write.actor();
+    long counter = written.version().clock().counterOf(actor);
+    CausalHistory history = before.history();
+    long lastBallot = before.clock().counterOf(actor);
+    if (LeaseActors.isLease(actor) && before.generations().history() == null) {
+      // nothing shows which earlier ballots the row has seen
+      history = history.withGaps(List.of(new CausalHistory.Gap(actor, counter, 0)));
+    } else if (lastBallot < write.term()) {
+      history = history.withGaps(List.of(new CausalHistory.Gap(actor, write.term(), lastBallot)));
+    }
+    if (write.kind() == Kind.WRITE_BACK) {
+      return history;
+    }
+    boolean isLive = stored != null && stored.isLive(write.nowMillis());
+    // the firm writes may include a failed one that a write-back has outbid
+    VectorClock seen =
+        Objects.requireNonNullElse(write.seen(), before.changes())
+            .merge(history.firm().beyond(before.changes()));
+    VectorClock seenAndOwn = seen.merge(VectorClock.EMPTY.advance(actor, counter));
+    if (write.kind() == Kind.DELETION) {
+      return history.changed(true).withDeleted(history.deleted().merge(seenAndOwn));
+    } else if (write.kind() == Kind.EVICTION || (written.isTombstone() && !isLive)) {
+      return history.changed(false);
+    } else if (written.isTombstone()) {
+      return history.changed(true).withEmptied(history.emptied().merge(seenAndOwn));
+    }
+    history =
+        history.changed(
+            !isLive
+                || write.kind() == Kind.REPLACEMENT
+                || write.kind() == Kind.CONDITIONAL_REPLACEMENT);
+    if (stored != null && !isLive) {
+      history =
+          stored.createdMillis() == 0
+              ? history.withEmptied(history.emptied().merge(seen))
+              : history.withLapsed(history.lapsed().merge(seen), false);
+    }
+    if (isFirm) {
+      // the writes of pruned nodes count as firm
+      VectorClock firm = history.firm().withFloor(written.version().clock().floor());
+      return history.withFirm(firm.merge(VectorClock.EMPTY.advance(actor, counter)));
+    }
+    return write.kind() == Kind.NO_ADDITION ? history : history.withYielding(actor, counter);
+  }
+
+  private static GenerationNotes format10NotesAfter(
+      @Nullable Entry stored, Entry written, Write write, boolean isFirm) {
+    GenerationNotes notes = written.version().generations();
+    long actor = write.actor();
+    long generation = stored == null ? 0 : stored.createdMillis();
+    if (write.kind() == Kind.WRITE_BACK) {
+      if (stored != null && LeaseActors.isLease(actor)) {
+        return notes; // its version shows no change
+      }
+    } else if (write.kind() == Kind.DELETION) {
+      notes = notes.withDeleted(generation);
+    } else if (stored != null && !stored.isLive(write.nowMillis())) {
+      notes = notes.withLapsed(generation);
+    }
+    VectorClock firm =
+        isFirm ? written.version().clock() : Entry.versionOf(stored).history().firm();
+    return notes.withFirmWrite(actor, firm.counterOf(actor));
+  }
+}

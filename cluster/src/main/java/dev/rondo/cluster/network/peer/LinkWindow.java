@@ -1,0 +1,46 @@
+package dev.rondo.cluster.network.peer;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * How many bytes a bulk transfer may have in flight on a link whose bandwidth is unknown: as many
+ * as were confirmed within two round trips and 200 ms. The window thus grows while the link is
+ * free, and a full link queues the transfer for no longer than that time. TCP alone would fill all
+ * buffers on the way, and leases and gossip would wait behind them. Times are monotonic.
+ * Thread-safe.
+ */
+public final class LinkWindow {
+  private static final long MIN_BYTES = 32 << 10;
+  private static final long QUEUE_MILLIS = 200;
+
+  private record Confirmed(long millis, long bytes) {}
+
+  /** The recent confirmations, at most one element for each millisecond. */
+  @GuardedBy("this")
+  private final Deque<Confirmed> recent = new ArrayDeque<>();
+
+  @GuardedBy("this")
+  private long recentBytes;
+
+  @GuardedBy("this")
+  private long roundTripMillis = Integer.MAX_VALUE;
+
+  /** The receiver has confirmed some bytes. */
+  public synchronized void confirmed(long bytes, long sentMillis, long nowMillis) {
+    roundTripMillis = Math.min(roundTripMillis, nowMillis - sentMillis);
+    boolean isSameTime = !recent.isEmpty() && recent.getLast().millis() == nowMillis;
+    recent.add(new Confirmed(nowMillis, bytes + (isSameTime ? recent.removeLast().bytes() : 0)));
+    recentBytes += bytes;
+  }
+
+  /** Whether more may be sent. */
+  public synchronized boolean hasRoom(long inFlightBytes, long nowMillis) {
+    long sinceMillis = nowMillis - 2 * roundTripMillis - QUEUE_MILLIS;
+    while (!recent.isEmpty() && recent.getFirst().millis() < sinceMillis) {
+      recentBytes -= recent.removeFirst().bytes();
+    }
+    return inFlightBytes < Math.max(MIN_BYTES, recentBytes);
+  }
+}

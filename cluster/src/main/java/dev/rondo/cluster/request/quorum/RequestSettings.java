@@ -1,0 +1,41 @@
+package dev.rondo.cluster.request.quorum;
+
+import dev.rondo.cluster.network.peer.InFlightLimits;
+
+/**
+ * The settings of a coordinator.
+ *
+ * @param requestTimeoutMillis how long a client's request may take
+ * @param sloppy whether a fallback node may take a write for a replica that is down
+ * @param hedgePercent the percentage of reads that may ask another replica because one is slow
+ * @param retryPercent the percentage of reads that may be retried because a replica failed
+ * @param inFlight the limits on requests in flight to other nodes
+ * @param busyWrites how many writes of concurrent clients within 100 ms make a node busy. On a busy
+ *     node, replicas that no reply waits for get larger batches
+ */
+public record RequestSettings(
+    long requestTimeoutMillis,
+    boolean sloppy,
+    int hedgePercent,
+    int retryPercent,
+    InFlightLimits inFlight,
+    int busyWrites) {
+
+  /** The value of {@code busyWrites} in production. No setting changes it. */
+  public static final int BUSY_WRITES = 15;
+
+  public static final RequestSettings DEFAULT =
+      new RequestSettings(2000, true, 5, 20, InFlightLimits.DEFAULT, BUSY_WRITES);
+
+  /** These settings with another value of {@code sloppy}. */
+  public RequestSettings withSloppy(boolean value) {
+    return new RequestSettings(
+        requestTimeoutMillis, value, hedgePercent, retryPercent, inFlight, busyWrites);
+  }
+
+  /** These settings with another value of {@code busyWrites}. */
+  public RequestSettings withBusyWrites(int value) {
+    return new RequestSettings(
+        requestTimeoutMillis, sloppy, hedgePercent, retryPercent, inFlight, value);
+  }
+}

@@ -1,0 +1,293 @@
+package dev.rondo.cluster.request.transaction;
+
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Lists;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.data.clone.CloneDelivery;
+import dev.rondo.cluster.data.keyspace.Fence;
+import dev.rondo.cluster.data.keyspace.KeyLocks;
+import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.data.keyspace.OpenCommits;
+import dev.rondo.cluster.data.keyspace.Transaction;
+import dev.rondo.cluster.data.keyspace.UsedKey;
+import dev.rondo.cluster.data.replica.Replica;
+import dev.rondo.cluster.network.peer.ClusterState;
+import dev.rondo.cluster.request.scratch.ScratchView;
+import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
+import dev.rondo.storage.StoreException;
+import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.key.Key;
+import java.util.List;
+
+/** Ends the attempts whose work has run, each in its {@link CommitMode}. Thread-safe. */
+final class Committer {
+  /**
+   * The most bytes of changes in a transaction record, which holds the values in memory several
+   * times. Larger changes are written without a record, or rejected.
+   */
+  private static final long MAX_RECORD_BYTES =
+      Math.min(256L << 20, MapElements.MAX_COPIED_BYTES / 2);
+
+  // Work above these limits is answered only after its effects are applied. Its memory then stays
+  // counted, and the client's next command does not wait long at its write intents.
+  private static final long MAX_PENDING_BYTES = 64 << 10;
+  private static final int MAX_PENDING_KEYS = KeyGroups.KEYS_AT_ONCE;
+
+  /**
+   * An attempt whose work has run.
+   *
+   * @param replicas the replication factor
+   */
+  record Result(
+      TransactionSpec spec,
+      Attempt attempt,
+      Inputs inputs,
+      ScratchView view,
+      AttemptTime time,
+      int replicas) {}
+
+  private final ClusterState state;
+  private final Replica local;
+  private final Deadlines deadlines;
+  private final Leaseholders leaseholders;
+  private final TransactionTableChoice tables;
+  private final Resolver resolver;
+  private final CloneDelivery clones;
+  private final TransactionCounts counts;
+  private final PendingEffects effects;
+  private final OpenCommits open;
+
+  Committer(
+      ClusterState state,
+      Replica local,
+      Deadlines deadlines,
+      Leaseholders leaseholders,
+      TransactionTableChoice tables,
+      Resolver resolver,
+      CloneDelivery clones,
+      TransactionCounts counts,
+      PendingEffects effects,
+      OpenCommits open) {
+    this.open = open;
+    this.state = state;
+    this.local = local;
+    this.deadlines = deadlines;
+    this.leaseholders = leaseholders;
+    this.tables = tables;
+    this.resolver = resolver;
+    this.clones = clones;
+    this.counts = counts;
+    this.effects = effects;
+  }
+
+  OpenCommits open() {
+    return open;
+  }
+
+  /** Checks that the keys are as they were read, and changes nothing. */
+  void validate(Result result, Completion<Done> done) {
+    if (result.inputs().isSnapshotAt(result.view().nowMillis())
+        || !result.spec().validatesReads()) {
+      result.time().whenDue(() -> done.success(Done.DONE));
+      return;
+    }
+    List<UsedKey> read = Lists.map(result.view().usedKeys(), UsedKey::asRead);
+    result.time().whenDue(read, used -> validate(result, used, beforeEffects(done)));
+  }
+
+  private void validate(Result result, List<UsedKey> used, Completion<Done> done) {
+    TransactionSpec spec = result.spec();
+    if (used.isEmpty()) {
+      done.success(Done.DONE);
+    } else if (!spec.asWriter()
+        || leasesOf(result, used, levelOf(result, used)) == CommitMode.Leases.HELD) {
+      result.inputs().validate(used, true, done);
+    } else if (spreadOf(used) != CommitMode.Spread.SEVERAL_COORDINATORS) {
+      directWrites(result, spec.level()).together(used, false, Fence.NONE, done);
+    } else if (spec.needs(state) == CommitMode.Work.ISOLATED) {
+      done.failure(noMajority());
+    } else if (result.inputs().areLocked()) {
+      done.success(Done.DONE);
+    } else {
+      done.failure(new ConflictException(null));
+    }
+  }
+
+  /** Commits the changes of an attempt. */
+  void commit(Result result, Fence fence, Completion<Done> done) {
+    // check the fence first, so that abandoned work sets no intents at which readers would wait
+    fence.await(
+        local.continuingByKeys(
+            result.spec().keys().size(),
+            Completions.then(beforeEffects(done), isOpen -> write(result, fence, done))));
+  }
+
+  private void write(Result result, Fence fence, Completion<Done> done) {
+    List<UsedKey> used = result.view().usedKeys();
+    Level level = levelOf(result, used);
+    CommitMode.Leases leases = leasesOf(result, used, level);
+    boolean fitsRecord = UsedKey.bytesOf(used) <= MAX_RECORD_BYTES;
+    CommitMode.Spread spread = spreadOf(used);
+    if (spread == CommitMode.Spread.ONE_KEY
+        && !fence.equals(Fence.NONE)
+        && !state.self().equals(leaseholders.leaseholderOf(used.get(0).key().slot(), level))) {
+      spread = CommitMode.Spread.ONE_KEY_BEYOND_FENCE;
+    }
+    CommitMode mode = CommitMode.choose(result.spec().needs(state), spread, leases, fitsRecord);
+    Fence ofSingleKey = spread == CommitMode.Spread.ONE_KEY ? fence : Fence.NONE;
+
+    switch (mode) {
+      case SINGLE_KEY ->
+          result
+              .time()
+              .whenDue(() -> directWrites(result, level).together(used, false, ofSingleKey, done));
+      case TWO_PHASE -> commitInTwoPhases(result, used, level, fence, done);
+      case ONE_BATCH ->
+          result
+              .time()
+              .whenDue(
+                  () ->
+                      directWrites(result, level)
+                          .together(
+                              used,
+                              leases == CommitMode.Leases.MISSING && fitsRecord,
+                              Fence.NONE,
+                              done));
+      case NON_ATOMIC -> result.time().whenDue(() -> writeOneByOne(result, used, level, done));
+      case TOO_LARGE ->
+          done.failure(
+              StoreException.tooLarge(
+                  "a transaction over several slots can change at most "
+                      + (MAX_RECORD_BYTES >> 20)
+                      + " MB"));
+      case NO_MAJORITY -> done.failure(noMajority());
+    }
+  }
+
+  private void commitInTwoPhases(
+      Result result, List<UsedKey> used, Level level, Fence fence, Completion<Done> done) {
+    Completion<Done> ended = Completions.after(open::end, done);
+    open.begin(
+        () -> {
+          Commit commit =
+              new Commit(state, local, leaseholders, tables, resolver, result, level, used);
+          commit.decide(
+              fence,
+              Completions.then(
+                  ended,
+                  committed -> {
+                    counts.commits.increment();
+                    result.attempt().client.endTurn();
+                    if (!commit.needsMoreThanAMajority() && mayReplyAtCommit(result, used)) {
+                      applyInBackground(result.attempt(), commit);
+                      done.success(Done.DONE);
+                    } else {
+                      commit.apply(ended);
+                    }
+                  }));
+        });
+  }
+
+  /**
+   * Whether the reply may be sent before the effects are applied. The client's node expects that
+   * only of commands and MULTI blocks that name keys of several slots. The reply to a client with
+   * NOLOOP must wait, because it has to name the new versions.
+   */
+  private boolean mayReplyAtCommit(Result result, List<UsedKey> used) {
+    return !result.spec().isScript()
+        && !Commit.isExported(state)
+        && !KeyGroups.haveOneCoordinator(state, result.spec().keys())
+        && result.attempt().client.origin() == 0
+        && used.size() <= MAX_PENDING_KEYS
+        && UsedKey.bytesOf(used) <= MAX_PENDING_BYTES;
+  }
+
+  /**
+   * Applies the effects after the reply. Until then a flush still waits for the commit, and the
+   * attempt keeps its locks.
+   */
+  private void applyInBackground(Attempt attempt, Commit commit) {
+    long number = effects.begin();
+    attempt.retain();
+    commit.apply(
+        Completions.always(
+            () -> {
+              attempt.close();
+              open.end();
+              effects.end(number);
+            }));
+  }
+
+  private void writeOneByOne(
+      Result result, List<UsedKey> used, Level level, Completion<Done> done) {
+    if (!result.inputs().areLocked()) {
+      done.failure(new ConflictException(null)); // the next attempt locks its keys
+      return;
+    }
+    TransactionSpec spec = result.spec();
+    DirectWrites writes = directWrites(result, level);
+    List<UsedKey> changed = Lists.filter(used, UsedKey::isChanged);
+    List<UsedKey> onlyRead = Lists.filter(used, key -> !key.isChanged());
+    Key source = spec.work().kind() == Transaction.Kind.MOVES ? spec.keys().get(0) : null;
+    // One lock may have expired before a later one was granted. A changed key detects that by its
+    // version, and the keys that were only read are validated here.
+    result
+        .inputs()
+        .validate(
+            Lists.filter(
+                onlyRead, key -> leasesOf(result, List.of(key), level) == CommitMode.Leases.HELD),
+            false,
+            Completions.then(
+                beforeEffects(done),
+                valid -> {
+                  if (spec.kind() == KeyLocks.Kind.CLONE) {
+                    // the source of COPY is read from a snapshot, so its writers need not wait
+                    onlyRead.forEach(key -> writes.release(key.key()));
+                  }
+                  writes.oneByOne(changed, source, result.view(), done);
+                }));
+  }
+
+  private static Completion<Done> beforeEffects(Completion<Done> done) {
+    return Completions.of(
+        done::success, cause -> done.failure(ClusterException.beforeEffects(cause)));
+  }
+
+  private DirectWrites directWrites(Result result, Level level) {
+    return new DirectWrites(deadlines, leaseholders, clones, result.attempt(), level);
+  }
+
+  private static ClusterException noMajority() {
+    return ClusterException.unavailable("a transaction needs a majority of each of its slots");
+  }
+
+  private CommitMode.Spread spreadOf(List<UsedKey> used) {
+    if (used.size() == 1) {
+      return CommitMode.Spread.ONE_KEY;
+    }
+    return KeyGroups.haveOneCoordinator(state, UsedKey.keysOf(used))
+        ? CommitMode.Spread.ONE_COORDINATOR
+        : CommitMode.Spread.SEVERAL_COORDINATORS;
+  }
+
+  /**
+   * Returns the level of the commit. Keys with several coordinators need at least a majority, which
+   * at a LOCAL level is that of one data centre.
+   */
+  private Level levelOf(Result result, List<UsedKey> used) {
+    Level level = result.spec().level();
+    return spreadOf(used) == CommitMode.Spread.SEVERAL_COORDINATORS
+        ? level.orMajority(result.replicas())
+        : level;
+  }
+
+  private CommitMode.Leases leasesOf(Result result, List<UsedKey> used, Level level) {
+    if (!state.isLeased(level, state.replicas(used.get(0).key().slot()))) {
+      return CommitMode.Leases.NOT_NEEDED;
+    }
+    return Lists.all(used, key -> result.inputs().isLeased(key.key()))
+        ? CommitMode.Leases.HELD
+        : CommitMode.Leases.MISSING;
+  }
+}

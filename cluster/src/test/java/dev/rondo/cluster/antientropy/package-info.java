@@ -1,3 +1,0 @@
-/** Tests of anti-entropy's parts; whole rounds run in the simulator. */
-@org.jspecify.annotations.NullMarked
-package dev.rondo.cluster.antientropy;

@@ -1,5 +1,0 @@
-/** Tests of the membership: its values and rules by tables, its behaviour in the simulator. */
-@NullMarked
-package dev.rondo.cluster.gossip;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,36 @@
+package dev.rondo.cluster.network.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class LinkWindowTest {
+  private final LinkWindow window = new LinkWindow();
+
+  @Test
+  void beginsSmall() {
+    assertThat(window.hasRoom(30_000, 0)).isTrue();
+    assertThat(window.hasRoom(40_000, 0)).isFalse();
+  }
+
+  @Test
+  void hasWhatWasConfirmedInTwoRoundTripsAndTheQueue() {
+    for (long now = 100; now <= 2000; now += 10) {
+      window.confirmed(10_000, now - 100, now); // 1 MB/s
+    }
+
+    assertThat(window.hasRoom(400_000, 2000)).isTrue();
+    assertThat(window.hasRoom(420_000, 2000)).isFalse();
+    assertThat(window.hasRoom(40_000, 3000)).isFalse();
+  }
+
+  @Test
+  void doesNotGrowWithTheDelayThatItCauses() {
+    window.confirmed(1, 0, 100);
+    for (long now = 5000; now <= 7000; now += 10) {
+      window.confirmed(10_000, now - 3000, now);
+    }
+
+    assertThat(window.hasRoom(420_000, 7000)).isFalse();
+  }
+}
