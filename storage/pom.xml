@@ -55,6 +55,7 @@
                 <include>dev/rondo/storage/Patience.class</include>
                 <include>dev/rondo/storage/Prerequisites.class</include>
                 <include>dev/rondo/storage/SimilarValues.class</include>
+                <include>dev/rondo/storage/engine/StoreCeilings*.class</include>
               </includes>
             </configuration>
           </execution>
