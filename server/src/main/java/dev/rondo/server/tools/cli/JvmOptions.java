@@ -104,8 +104,9 @@ final class JvmOptions {
     // By default, the compiler leaves out the branches that have never run, and discards a method
     // when one does. The first ring change takes such branches in some 150 methods of the request
     // path, on all nodes at once, which then run in the interpreter for a second. With this limit,
-    // a method keeps all its branches once it has been discarded for one, as most are in the warm-up.
-    // A limit of 0 would also end the speculation on types and nulls, which saves 5% of CPU time.
+    // a method keeps all its branches once it has been discarded for one, as most are in the
+    // warm-up. A limit of 0 would also end the speculation on types and nulls, and so cost 5% more
+    // CPU time.
     List<String> options =
         new ArrayList<>(List.of("-XX:PerMethodTrapLimit=1", "-XX:PerBytecodeTrapLimit=0"));
     if (java.cpus() <= FEW_CPUS) {
