@@ -14,7 +14,7 @@
  *
  * <p>In this module it may use {@code antientropy}, {@code clone}, {@code coordinator}, {@code
  * hintedhandoff}, {@code keyspace}, {@code peer}, {@code replica}, {@code replication}, {@code
- * request}, {@code ring}, {@code scratch}, {@code transaction} and {@code transport}.
+ * dispatch}, {@code ring}, {@code scratch}, {@code transaction} and {@code transport}.
  */
 @NullMarked
 package dev.rondo.cluster.region;

@@ -48,6 +48,7 @@ final class SnapshotReadSimulationTest {
           s.cutOff(s.a);
           var write = s.begin(s.a, "SET " + x + " 2");
           s.until("the write", () -> write.isDone() || isValue(s.a.applied(key(x)), "2"));
+          s.pass(20); // so that the row is older than the read
 
           assertThat(s.await(s.begin(s.a, "MGET " + x + " " + y)).isDone()).isFalse();
         });
