@@ -1,24 +1,25 @@
 package dev.rondo.server.benchmark;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Comparator;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.ThreadPlan;
+import dev.rondo.server.tools.bench.Bench;
+import dev.rondo.server.tools.bench.Workload;
+import dev.rondo.server.tools.sizing.Costs;
+import dev.rondo.server.tools.sizing.RateCurve;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Uses both commands as an operator does: one writes the file that the other reads. */
 @Command(
     name = "plan",
-    description = {
-      "Checks rondo plan: measures a small cluster with rondo bench, predicts larger"
-          + " ones from it, and measures those. Takes about six minutes.",
-      "If the JIT compiler's share is above a tenth, use a longer --warm-up."
-    })
+    description =
+        "Measures the built-in costs of rondo plan at two rates, and compares their predictions"
+            + " with other rates, clients and cluster sizes. Takes about six minutes.")
 final class PlanBenchmark extends Benchmark {
-  private static final int SESSIONS = 20_000;
-  private static final Pattern NANOS = Pattern.compile("\"nanos-per-request\":(\\d+)");
+  private static final int SESSIONS = 50_000;
 
   @Option(
       names = "--sizes",
@@ -27,127 +28,170 @@ final class PlanBenchmark extends Benchmark {
       description = "Numbers of nodes; the first cluster gives the costs for the others.")
   List<Integer> sizes = List.of(3, 5);
 
-  @Option(names = "--rounds", description = "Measurements of each cluster.")
+  @Option(
+      names = "--rates",
+      split = "[ ,]+",
+      splitSynopsisLabel = ",",
+      description =
+          "Requests per second of the first cluster. The first two give the costs, and the others"
+              + " are predicted.")
+  List<Integer> rates = List.of(10_000, 20_000, 5_000, 15_000);
+
+  @Option(
+      names = "--rate",
+      description = "Requests per second for each node of the other clusters.")
+  int rate = 2500;
+
+  @Option(names = "--rounds", description = "Measurements of each row.")
   int rounds = 3;
 
-  @Option(names = "--requests", description = "Requests of a measurement.")
-  int requests = 50_000;
+  @Option(names = "--seconds", description = "The least duration of a measurement.")
+  int seconds = 5;
+
+  @Option(names = "--requests", description = "The least requests of a measurement.")
+  int requests = 5000;
 
   @Option(names = "--clients", description = "Connections to each node.")
   int clients = 16;
 
   @Option(names = "--bytes", description = "The length of a value.")
-  int bytes = 2048;
-
-  @Option(names = "--rate", description = "Requests per second for each node.")
-  int rate = 1200;
+  int bytes = 2000;
 
   @Option(
       names = "--warm-up",
       description = "Seconds of load before the measurements, for each node.")
-  int warmUp = 21;
+  int warmUp = 30;
 
-  @Option(names = "--cluster", description = "Uses cluster clients instead of plain ones.")
+  @Option(
+      names = "--cluster",
+      description = "Takes the costs from cluster clients, not plain ones.")
   boolean isCluster;
 
-  /** The JSON that either command prints. */
-  private record Output(String json) {
-    double micros() {
-      return Long.parseLong(NANOS.matcher(json).results().findFirst().orElseThrow().group(1)) / 1e3;
-    }
+  /** One row of the table. */
+  private record Setup(int nodes, boolean clusterClients, int rate) {}
 
-    @Override
-    public String toString() {
-      return micros() + " us";
-    }
+  /**
+   * @param micros the CPU time per request of each round, without the JIT compiler
+   */
+  private record Measured(Costs.Run run, Sample micros, double compilerShare, long failures) {}
+
+  @Override
+  String page() {
+    return "docs/internals/CAPACITY.md";
   }
 
   @Override
   void run(Testbed testbed) throws Exception {
+    require(rates.size() >= 2 && rates.get(0) < rates.get(1), "--rates begins with two that rise");
+    List<Setup> first = new ArrayList<>();
+    rates.forEach(each -> first.add(new Setup(sizes.get(0), isCluster, each)));
+    first.add(new Setup(sizes.get(0), !isCluster, rates.get(1)));
+    List<Measured> rows = new ArrayList<>(measure(testbed, first));
+    for (int size : sizes.subList(1, sizes.size())) {
+      rows.addAll(measure(testbed, List.of(new Setup(size, isCluster, rate * size))));
+    }
+    print(table(rows));
+    spec.commandLine()
+        .getOut()
+        .printf(
+            "For BuiltInCosts.java:%n  RUN = %s;%n  BUSY_RUN = %s;%n%n",
+            source(rows.get(0).run()), source(rows.get(1).run()));
+  }
+
+  private static String source(Costs.Run run) {
+    String perSecond = Sample.number(run.requestsPerSecond(), 0).replace(',', '_');
+    return "run(%s, %d)".formatted(perSecond, Math.round(run.micros()));
+  }
+
+  private static Table table(List<Measured> rows) {
+    Costs.Run base = rows.get(0).run();
+    Costs costs = Costs.of(base, RateCurve.through(base, rows.get(1).run()));
     Table table =
         new Table(
-            "nodes | requests per second | CPU time per request, µs | JIT compiler |"
-                + " predicted | error");
-    Output costs = null;
-    for (int size : sizes) {
-      Servers cluster =
-          testbed.cluster(
-              size, List.of(), "--node-memory", "1gb", "--cluster-replicas", Math.min(3, size));
-      List<?> warming = List.of("--warm-up", 0, "--seconds", warmUp * size / 2 + 1);
-      List<?> steady = List.of("--no-fill", "--rate", rate * size);
-      // Java compiles sooner at full load, and then again for the branches of a lower one.
-      bench(testbed, cluster, warming, "--rate", 0);
-      bench(testbed, cluster, warming, steady);
-      CpuTime before = cluster.cpu();
-      Rounds<Servers, Output> runs =
-          Rounds.inTurns(
-              rounds,
-              List.of(cluster),
-              side -> bench(testbed, side, steady, "--warm-up", 1, "--requests", requests));
-      CpuTime after = cluster.cpu();
-      if (costs == null) {
-        costs =
-            runs.results().get(cluster).stream()
-                .sorted(Comparator.comparingDouble(Output::micros))
-                .toList()
-                .get((rounds - 1) / 2);
-      }
-      double predicted =
-          predict(
-              testbed,
-              Files.writeString(cluster.directory().resolve("costs.json"), costs.json),
-              size);
-      Testbed.discard(cluster);
-      Sample measured = runs.of(cluster, Output::micros);
+            "nodes | clients | requests per second | CPU time per request, µs | predicted range"
+                + " | error of its ends | JIT compiler, not counted | failures");
+    for (int i = 0; i < rows.size(); i++) {
+      Costs.Run run = rows.get(i).run();
+      double low = costs.lowEnd().predict(run);
+      double high = costs.predict(run);
       table.row(
-          size,
-          rate * size,
-          measured.text(0),
-          "%.0f%%"
-              .formatted(
-                  100 * after.compilerMicrosSince(before) / (after.micros() - before.micros())),
-          Math.round(predicted),
-          "%+.0f%%".formatted(100 * predicted / measured.median() - 100));
+          run.nodes(),
+          run.clusterClients() ? "cluster" : "plain",
+          Sample.number(run.requestsPerSecond(), 0),
+          rows.get(i).micros().text(0),
+          i < 2 ? "built in" : "%.0f to %.0f".formatted(low, high),
+          i < 2 ? "" : error(low, run) + " to " + error(high, run),
+          "%.0f%%".formatted(100 * rows.get(i).compilerShare()),
+          rows.get(i).failures());
     }
-    print(table);
+    return table;
   }
 
-  private Output bench(Testbed testbed, Servers cluster, Object... options) throws Exception {
-    return new Output(
-        testbed.run(
-            Testbed.RONDO,
-            "bench",
-            "--json",
-            "--servers=" + Servers.list(cluster.entries()),
-            "--sessions=" + SESSIONS,
-            "--bytes=" + bytes,
-            "--clients=" + clients * cluster.entries().size(),
-            "--cluster=" + isCluster,
-            List.of(options)));
+  private static String error(double predicted, Costs.Run run) {
+    return "%+d%%".formatted(Math.round(100 * predicted / run.micros() - 100));
   }
 
-  /**
-   * The workload has five reads for each write. Its sessions are in memory, and its costs include
-   * their churn.
-   */
-  private double predict(Testbed testbed, Path costs, int size) throws Exception {
-    String json =
-        testbed.run(
-            Testbed.RONDO,
-            "plan",
-            "--json",
-            "--costs=" + costs,
-            "--nodes=" + size,
-            "--copies=" + Math.min(3, size),
-            "--failures=0",
-            "--cores=" + Runtime.getRuntime().availableProcessors(),
-            "--clients=" + (isCluster ? "cluster" : "plain"),
-            "--sessions=" + SESSIONS,
-            "--session-size=" + bytes,
-            "--session-minutes=0",
-            "--disk-reads=0",
-            "--reads=" + rate * size * 5 / 6,
-            "--writes=" + rate * size / 6);
-    return new Output(json).micros();
+  /** Measures setups with the same number of nodes on one cluster, in turns. */
+  private List<Measured> measure(Testbed testbed, List<Setup> setups) throws Exception {
+    int nodes = setups.get(0).nodes();
+    Servers cluster =
+        testbed.cluster(
+            nodes,
+            List.of("--direct-port", testbed.ports(nodes)),
+            "--node-memory",
+            "1gb",
+            "--cluster-replicas",
+            Math.min(3, nodes));
+    cluster.fill(sessions());
+    // Java compiles sooner at full load, and then again for the branches of each setup.
+    double half = warmUp * nodes / 2.0;
+    List<Boolean> kinds = setups.stream().map(Setup::clusterClients).distinct().toList();
+    for (boolean clusterClients : kinds) {
+      load(cluster, new Setup(nodes, clusterClients, 0), half / kinds.size());
+    }
+    for (Setup setup : setups) {
+      load(cluster, setup, half / setups.size());
+    }
+    Rounds<Setup, Result> runs =
+        Rounds.inTurns(
+            rounds,
+            setups,
+            setup -> load(cluster, setup, Math.max(seconds, (double) requests / setup.rate())));
+    Testbed.discard(cluster);
+    List<Measured> rows = new ArrayList<>();
+    for (Setup setup : setups) {
+      Sample micros = runs.of(setup, Result::cpuWithoutCompiler);
+      long failures = runs.of(setup, Result::failures).sum();
+      double compiler = runs.of(setup, PlanBenchmark::compilerShare).median();
+      rows.add(new Measured(asRun(setup, micros.median()), micros, compiler, failures));
+    }
+    return rows;
+  }
+
+  private static double compilerShare(Result result) {
+    return 1 - result.cpuWithoutCompiler() / result.cpu();
+  }
+
+  private Costs.Run asRun(Setup setup, double micros) {
+    return new Costs.Run(
+        setup.nodes(),
+        ThreadPlan.eventLoops(Config.defaults(), Runtime.getRuntime().availableProcessors()),
+        Math.min(3, setup.nodes()),
+        setup.clusterClients(),
+        setup.rate(),
+        micros,
+        bytes,
+        1);
+  }
+
+  private Result load(Servers cluster, Setup setup, double forSeconds) throws IOException {
+    int connections = clients * setup.nodes();
+    Duration duration = Duration.ofMillis(Math.round(1000 * forSeconds));
+    return (setup.clusterClients() ? cluster.withClusterClients() : cluster)
+        .measure(sessions(), Bench.Load.of(connections, connections, setup.rate(), duration));
+  }
+
+  private Workload sessions() {
+    return strings(Servers.PREFIX, SESSIONS, bytes, false);
   }
 }

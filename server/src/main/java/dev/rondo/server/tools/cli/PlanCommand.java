@@ -3,7 +3,9 @@ package dev.rondo.server.tools.cli;
 import dev.rondo.server.config.InvalidSettingException;
 import dev.rondo.server.config.MemorySize;
 import dev.rondo.server.json.Json;
+import dev.rondo.server.tools.sizing.BuiltInCosts;
 import dev.rondo.server.tools.sizing.Costs;
+import dev.rondo.server.tools.sizing.PlanRange;
 import dev.rondo.server.tools.sizing.SizePlan;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -23,7 +25,7 @@ import picocli.CommandLine.TypeConversionException;
     name = "plan",
     description = {
       "Estimates the nodes, memory, disk and network that a workload needs.",
-      "This capacity planning uses measured costs and needs no running server."
+      "It prints a range from measured costs, and needs no running server."
           + " Numbers may end in k, m or g, and sizes in kb, mb or gb."
     },
     sortOptions = false)
@@ -122,7 +124,7 @@ final class PlanCommand implements Callable<Integer> {
       names = "--nodes",
       paramLabel = "N",
       description =
-          "Predicts the load for this number of nodes. Default: the smallest sufficient number")
+          "Predicts the load for this number of nodes per region. Default: the smallest sufficient number")
   private @Nullable Integer nodes;
 
   @Option(
@@ -205,24 +207,23 @@ final class PlanCommand implements Callable<Integer> {
   public Integer call() {
     PlanReport report;
     try {
-      Costs.Run run = costsFile == null ? Costs.DEFAULT_RUN : CostsFile.read(costsFile);
+      Costs.Run run = costsFile == null ? BuiltInCosts.RUN : CostsFile.read(costsFile);
       SizePlan.Load load =
           load(Objects.requireNonNullElse(compressionRatio, run.compressionRatio()));
-      SizePlan.Machine machine = machine(Costs.of(run));
+      SizePlan.Machine machine = machine(Costs.of(run, BuiltInCosts.CURVE));
       check(load, machine.costs());
-      SizePlan plan =
-          nodes == null ? SizePlan.of(load, machine) : SizePlan.withNodes(nodes, load, machine);
-      report = new PlanReport(load, machine, run, plan);
+      PlanRange range =
+          nodes == null ? PlanRange.of(load, machine) : PlanRange.withNodes(nodes, load, machine);
+      PlanRange smaller = nodes == null ? range.smallerSetup(machine).orElse(null) : null;
+      report = new PlanReport(machine, run, range, smaller);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage());
     }
     PrintWriter out = spec.commandLine().getOut();
-    RegionPlan wan = new RegionPlan(regions, writes, sessionBytes);
     if (json) {
-      out.println(Json.of(wan.with(report.fields())));
+      out.println(Json.of(report.fields()));
     } else {
       report.lines().forEach(out::println);
-      wan.lines().forEach(out::println);
     }
     return 0;
   }
@@ -238,15 +239,16 @@ final class PlanCommand implements Callable<Integer> {
         diskPercent / 100,
         clients.equals("cluster"),
         copies,
-        failures);
+        failures,
+        regions);
   }
 
   private SizePlan.Machine machine(Costs measured) {
     Costs costs =
         new Costs(
-            Objects.requireNonNullElse(readMicros, measured.readMicros()),
-            Objects.requireNonNullElse(writeMicros, measured.writeMicros()),
-            measured.busyCpus());
+            readMicros == null ? measured.read() : Costs.Cost.whenBusy(readMicros),
+            writeMicros == null ? measured.write() : Costs.Cost.whenBusy(writeMicros),
+            measured.curve());
     return new SizePlan.Machine(cores, costs, diskReadMicros, endMicros, diskBandwidth, diskMillis);
   }
 
@@ -258,7 +260,7 @@ final class PlanCommand implements Callable<Integer> {
       mistake = "--regions must be 1 or more";
     } else if (failures < 0 || cores < 1) {
       mistake = "--failures must be 0 or more, and --cores 1 or more";
-    } else if (!(costs.readMicros() > 0 && costs.writeMicros() > 0)) {
+    } else if (!(costs.read().busyMicros() > 0 && costs.write().busyMicros() > 0)) {
       mistake = "--read-cost and --write-cost must be more than 0";
     } else if (!(diskReadMicros > 0 && diskPercent >= 0 && diskPercent <= 100)) {
       mistake = "--disk-read-cost must be more than 0, and --disk-reads 0 to 100";

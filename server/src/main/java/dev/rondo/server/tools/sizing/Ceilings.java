@@ -7,21 +7,24 @@ import java.util.List;
  * scripts/benchmark ceilings} in {@code docs/internals/CAPACITY.md}.
  */
 final class Ceilings {
-  private static final double LOGGED_SETS_PER_SECOND = 300_000;
-  private static final double NEW_ROWS_PER_SECOND = 180_000;
-  private static final double TOUCHED_ROWS_PER_SECOND = 450_000;
-  private static final double PURGED_ROWS_PER_SECOND = 70_000;
+  private static final double LOGGED_SETS_PER_SECOND = 250_000;
+  private static final double NEW_ROWS_PER_SECOND = 200_000;
+  private static final double TOUCHED_ROWS_PER_SECOND = 460_000;
+  private static final double SWEPT_ROWS_PER_SECOND = 38_000;
+  private static final double PURGED_ROWS_PER_SECOND = 100_000;
+  private static final double COLLECTED_ROWS_PER_SECOND = 110_000;
 
   /** The CPU time for which a read holds its thread, beside the wait for the disk. */
-  private static final double READ_THREAD_MICROS = 70;
+  private static final double READ_THREAD_MICROS = 76;
 
-  // The time of an operation, and what each millisecond of the disk's latency adds to it.
-  private static final double SWEEP_MICROS = 12;
-  private static final double SWEEP_MICROS_PER_MILLI = 56;
-  private static final double COLLECT_MICROS = 5.6;
+  /** The latency of the disk at which the sweeper and the collector reach their ceilings. */
+  private static final double MEASURED_DISK_MILLIS = 0.2;
+
+  // What each further millisecond of the disk's latency adds to the time of an operation.
+  private static final double SWEEP_MICROS_PER_MILLI = 62;
   private static final double COLLECT_MICROS_PER_MILLI = 7;
 
-  /** The collector's time is estimated for so many threads; a node has one for every two CPUs. */
+  /** The collector's time is measured with so many threads; a node has one for every two CPUs. */
   private static final int COLLECTOR_THREADS = 4;
 
   private Ceilings() {}
@@ -38,9 +41,10 @@ final class Ceilings {
     double readsPerSecond = readThreads * 1e6 / (1000 * diskMillis + READ_THREAD_MICROS);
     // a session changes the expiry index when it begins, when it outlives its TTL, and when it ends
     double table = writes / TOUCHED_ROWS_PER_SECOND + 3 * ends / NEW_ROWS_PER_SECOND;
-    double sweepMicros = SWEEP_MICROS + SWEEP_MICROS_PER_MILLI * diskMillis;
+    double slower = diskMillis - MEASURED_DISK_MILLIS;
+    double sweepMicros = 1e6 / SWEPT_ROWS_PER_SECOND + SWEEP_MICROS_PER_MILLI * slower;
     double collectMicros =
-        (COLLECT_MICROS + COLLECT_MICROS_PER_MILLI * diskMillis)
+        (1e6 / COLLECTED_ROWS_PER_SECOND + COLLECT_MICROS_PER_MILLI * slower)
             * COLLECTOR_THREADS
             / Math.max(1, Math.min(COLLECTOR_THREADS, machine.cores() / 2));
     return List.of(

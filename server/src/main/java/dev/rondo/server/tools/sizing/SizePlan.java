@@ -8,9 +8,10 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The cluster that a load needs, all nodes being equal.
+ * The nodes that a load needs in each region, all nodes being equal. A region is planned for the
+ * worst case: it has all users, and sends their writes to the other regions.
  *
- * @param nodes how many nodes
+ * @param nodes how many nodes each region has
  * @param readMicros CPU time of a read in microseconds, of all nodes together
  * @param writeMicros CPU time of a write
  * @param churnCores CPUs that the expiry of sessions keeps busy, of all nodes together
@@ -44,7 +45,7 @@ public record SizePlan(
   /** The event loops, and one CPU each for the store and for garbage collection. */
   public static final int MAX_USED_CORES = ThreadPlan.MAX_LOOPS + 2;
 
-  /** A topology with more nodes does not fit a gossip packet, see docs/operating/MOVEMENT.md. */
+  /** A topology with more nodes does not fit a gossip packet, see docs/reference/LIMITS.md. */
   public static final int MAX_NODES = 300;
 
   /**
@@ -57,8 +58,14 @@ public record SizePlan(
   private static final int CACHED_BYTES = 200;
   private static final int MESSAGE_BYTES = 150;
 
-  /** A body is written once, and the collector moves one in five. */
-  private static final double BODY_WRITES = 1.2;
+  /** The key, the version, and a share of the batch, its reply and the packet headers. */
+  private static final int WAN_RECORD_BYTES = 250;
+
+  /** The bytes that the collector reads to free one. It writes the live ones again. */
+  private static final double COLLECTOR_READS = 1.3;
+
+  /** A body is written once, and the collector moves three in ten. */
+  private static final double BODY_WRITES = 1.3;
 
   /** The rest of a row goes to the log, the table and the expiry index, and is compacted. */
   private static final int ROW_WRITES = 10;
@@ -86,7 +93,7 @@ public record SizePlan(
    * @param writes per second
    * @param diskShare the share of the reads that need the disk
    * @param clusterClients whether clients send each request to its leaseholder
-   * @param copies N, the replicas of each session
+   * @param copies N, the replicas of each session in each region
    * @param failures how many nodes may fail at once
    */
   public record Load(
@@ -99,7 +106,28 @@ public record SizePlan(
       double diskShare,
       boolean clusterClients,
       int copies,
-      int failures) {
+      int failures,
+      int regions) {
+    Load withSetup(boolean hasClusterClients, double ratio) {
+      return new Load(
+          sessions,
+          sessionBytes,
+          ratio,
+          sessionSeconds,
+          reads,
+          writes,
+          diskShare,
+          hasClusterClients,
+          copies,
+          failures,
+          regions);
+    }
+
+    /** The bytes per second from a region that has all users to each other region. */
+    public long wanBytes() {
+      return Math.round(writes * (sessionBytes + WAN_RECORD_BYTES));
+    }
+
     /** How many nodes may fail while every session still has a majority of its replicas. */
     public int tolerable() {
       return copies - (copies / 2 + 1);
@@ -135,7 +163,12 @@ public record SizePlan(
       double diskReadMicros,
       double endMicros,
       long diskBandwidth,
-      double diskMillis) {}
+      double diskMillis) {
+    Machine lowEnd() {
+      return new Machine(
+          cores, costs.lowEnd(), diskReadMicros, endMicros, diskBandwidth, diskMillis);
+    }
+  }
 
   /** The share of a resource that a node uses. */
   public record Use(String resource, double share) {}
@@ -189,9 +222,15 @@ public record SizePlan(
     int loops = ThreadPlan.eventLoops(Config.defaults(), machine.cores());
     PeerTraffic traffic =
         new PeerTraffic(
-            nodes, loops, load.copies(), load.clusterClients(), load.reads(), load.writes());
+            nodes,
+            loops,
+            load.copies(),
+            load.regions(),
+            load.clusterClients(),
+            load.reads(),
+            load.writes());
     Costs.Prices prices = machine.costs().prices(traffic);
-    double fromDisk = Math.max(0, machine.diskReadMicros() - machine.costs().readMicros());
+    double fromDisk = Math.max(0, machine.diskReadMicros() - machine.costs().read().busyMicros());
     double read =
         prices.read()
             + load.diskShare() * fromDisk
@@ -202,6 +241,8 @@ public record SizePlan(
 
     double messages =
         load.reads() * (1 + traffic.sentPerRead()) + load.writes() * (1 + traffic.sentPerWrite());
+    double sent =
+        messages * (load.sessionBytes() + MESSAGE_BYTES) + (load.regions() - 1.0) * load.wanBytes();
     double sessions = (double) load.sessions() * load.copies() / nodes;
     double tombstones = load.ends() * TOMBSTONE_SECONDS * load.copies() / nodes;
     double stored = sessions * (load.storedBytes() + ROW_BYTES) + tombstones * ROW_BYTES;
@@ -216,7 +257,7 @@ public record SizePlan(
         cores,
         memory,
         (long) (stored * DISK_FACTOR / TARGET),
-        (long) (messages * (load.sessionBytes() + MESSAGE_BYTES) / nodes),
+        (long) (sent / nodes),
         Math.round(moved / MOVE_BYTES_PER_SECOND),
         nodeLoad(nodes - load.failures(), load, machine, cores, memory));
   }
@@ -227,7 +268,7 @@ public record SizePlan(
     double ends = load.ends() * stored;
     double diskReads = load.reads() * load.diskShare() / up;
     double diskTraffic =
-        writes * load.storedBytes() * BODY_WRITES
+        writes * load.storedBytes() * (BODY_WRITES + COLLECTOR_READS)
             + (writes + 2 * ends) * ROW_BYTES * ROW_WRITES
             + diskReads * (load.storedBytes() + DISK_BLOCK_BYTES);
     int threads = ThreadPlan.readThreads(Config.defaults(), machine.cores(), MemoryPlan.of(memory));

@@ -10,7 +10,9 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,14 +34,23 @@ class PlanCommandTest {
     StringWriter printed = new StringWriter();
     PrintWriter out = new PrintWriter(printed, true);
     assertThat(
-            new CommandLine(new PlanCommand()).setOut(out).setErr(out).execute(options.split(" ")))
+            new CommandLine(new PlanCommand()).setOut(out).setErr(out).execute(options.split(" +")))
         .as("%s", printed)
         .isEqualTo(status);
     return printed.toString();
   }
 
   private static int nodes(String options) {
-    return Integer.parseInt(plan(0, options).split(" ", -1)[0]);
+    return figures(plan(0, options + " --json"), "nodes").get(0);
+  }
+
+  /** The values of a field: that of the high end comes first. */
+  private static List<Integer> figures(String json, String field) {
+    return Pattern.compile('"' + field + "\":(\\d+)")
+        .matcher(json)
+        .results()
+        .map(match -> Integer.valueOf(match.group(1)))
+        .toList();
   }
 
   private String costs(String json) throws IOException {
@@ -54,6 +65,42 @@ class PlanCommandTest {
   }
 
   @Test
+  void beginsWithTheRangeOfAllRegionsAndTheSmallestSetup() throws IOException {
+    String options = LARGE + "--regions 2 " + costs(RUN);
+    String json = plan(0, options + " --json");
+    int high = figures(json, "nodes").get(0);
+    int low = figures(json, "nodes").get(1);
+    int recommended = 2 * nodes(options + " --clients cluster");
+
+    assertThat(low).isLessThan(high);
+    assertThat(figures(json, "total-nodes")).containsExactly(2 * high, 2 * low, recommended);
+    assertThat(plan(0, options))
+        .startsWith(
+            "%d to %d nodes in total: 2 regions of %d to %d"
+                .formatted(2 * low, 2 * high, low, high))
+        .contains(
+            recommended + " nodes with clients in cluster mode (--clients cluster)",
+            "Measured: 150 microseconds",
+            "Low end:",
+            "High end:");
+  }
+
+  @Test
+  void givenCostsApplyAtBothEnds() {
+    assertThat(plan(0, LARGE + "--read-cost 5 --write-cost 10"))
+        .containsPattern("^\\d+ nodes in total")
+        .contains("replaces the measured one", "There is no range");
+  }
+
+  @Test
+  void theManualShowsTheRealOutput() throws IOException {
+    String page = Files.readString(Path.of("../docs/operating/SCALE.md"));
+    String[] example = page.split("\\$ rondo plan ", 2)[1].split("```", 2)[0].split("\n", 2);
+
+    assertThat(plan(0, example[0])).startsWith(example[1]);
+  }
+
+  @Test
   void cheaperRequestsNeedFewerNodes() {
     assertThat(nodes(LARGE + "--clients cluster")).isLessThan(nodes(LARGE));
     assertThat(nodes(LARGE + "--read-cost 5 --write-cost 10")).isLessThan(nodes(LARGE));
@@ -63,12 +110,13 @@ class PlanCommandTest {
   @CsvSource({
     "--cores 32, counts only 10 of a node's 32 CPUs",
     "--cores 12, Set io-threads 10",
+    "--regions 3 --nodes 101, at most 300 nodes in all regions",
     "--nodes 3, 3 nodes are too few",
     "--clients cluster --disk-reads 50 --disk-latency 1, the ceiling of the read threads lets a node use only",
     "--session-size 8kb, measure with --bytes 8192"
   })
-  void warns(String options, String warning) {
-    assertThat(plan(0, LARGE + options)).contains("Warning: ", warning);
+  void warns(String options, String warning) throws IOException {
+    assertThat(plan(0, LARGE + costs(RUN) + " " + options)).contains("Warning: ", warning);
   }
 
   @ParameterizedTest
@@ -108,8 +156,8 @@ class PlanCommandTest {
   }
 
   @Test
-  void eachRegionIsPlannedForAllUsersAndEachWriteCrossesTheWanOnce() {
-    assertThat(nodes(LARGE + "--regions 2")).isEqualTo(nodes(LARGE));
+  void eachRegionIsPlannedForAllUsersAndEachWriteCrossesTheWanOnce() throws IOException {
+    assertThat(nodes(LARGE + "--regions 2 " + costs(RUN))).isGreaterThan(nodes(LARGE + costs(RUN)));
     assertThat(plan(0, LARGE + "--session-size 2000 --regions 2"))
         .contains("1,800.0 Mbit/s each way", "3,600.0 Mbit/s from a region");
     assertThat(plan(0, LARGE + "--json")).doesNotContain("wan");

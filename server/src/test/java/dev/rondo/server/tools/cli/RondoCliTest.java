@@ -223,7 +223,7 @@ class RondoCliTest {
   void plansACluster() {
     assertThat(run("plan", "--sessions", "50m", "--reads", "1m", "--writes", "200k")).isZero();
     assertThat(out.toString())
-        .containsPattern("^\\d+ nodes, each with\\R  8 CPUs\\R")
+        .containsPattern("^\\d+( to \\d+)? nodes in total\\R")
         .contains("while 1 of them failed", "each session is on 3 nodes");
 
     assertThat(run("plan", "--sessions", "1", "--reads", "1", "--writes", "1", "--failures", "2"))

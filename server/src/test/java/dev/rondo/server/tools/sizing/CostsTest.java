@@ -9,27 +9,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class CostsTest {
-  private static final Costs COSTS = new Costs(10, 20, 0.5);
+  private static final RateCurve CURVE = RateCurve.through(three(10_000, 122), three(20_000, 72));
+  private static final Costs COSTS =
+      new Costs(Costs.Cost.whenBusy(10), Costs.Cost.whenBusy(20), CURVE);
   private static final double BUSY = 1e6;
 
-  private static double microsOfMix(Costs costs, Costs.Run run) {
-    double rate = run.requestsPerSecond();
-    Costs.Prices prices =
-        costs.prices(
-            new PeerTraffic(
-                run.nodes(),
-                run.loops(),
-                run.copies(),
-                run.clusterClients(),
-                rate * 5 / 6,
-                rate / 6));
-    return (5 * prices.read() + prices.write()) / 6;
+  private static Costs.Run three(double rate, double micros) {
+    return new Costs.Run(3, 1, 3, false, rate, micros, 2000, 1);
   }
 
   @Test
   void aRequestCostsMoreWhenItSeldomReachesTheLeaseholder() {
-    Costs.Prices three = COSTS.prices(new PeerTraffic(3, 1, 3, false, BUSY, BUSY));
-    Costs.Prices six = COSTS.prices(new PeerTraffic(6, 1, 3, false, BUSY, BUSY));
+    Costs.Prices three = COSTS.prices(new PeerTraffic(3, 1, 3, 1, false, BUSY, BUSY));
+    Costs.Prices six = COSTS.prices(new PeerTraffic(6, 1, 3, 1, false, BUSY, BUSY));
 
     assertThat(three.read()).isCloseTo(10 + 17 * 2.0 / 3, within(1e-9));
     assertThat(six.read()).isCloseTo(10 + 17 * 5.0 / 6, within(1e-9));
@@ -40,13 +32,13 @@ class CostsTest {
 
   @Test
   void aNodeAloneSendsNothing() {
-    assertThat(COSTS.prices(new PeerTraffic(1, 1, 1, false, BUSY, BUSY)))
+    assertThat(COSTS.prices(new PeerTraffic(1, 1, 1, 1, false, BUSY, BUSY)))
         .isEqualTo(new Costs.Prices(10, 20));
   }
 
   @Test
   void clusterClientsAreNotForwarded() {
-    Costs.Prices prices = COSTS.prices(new PeerTraffic(6, 1, 3, true, BUSY, BUSY));
+    Costs.Prices prices = COSTS.prices(new PeerTraffic(6, 1, 3, 1, true, BUSY, BUSY));
 
     assertThat(prices.read()).isEqualTo(10);
     assertThat(prices.write()).isCloseTo(20 + 23 * 2, within(1e-9));
@@ -55,8 +47,8 @@ class CostsTest {
   @Test
   void manyLinksMakeSendingDearer() {
     double writes = 1e5;
-    assertThat(COSTS.prices(new PeerTraffic(20, 1, 3, true, BUSY, writes)).write())
-        .isGreaterThan(1.4 * COSTS.prices(new PeerTraffic(3, 1, 3, true, BUSY, writes)).write());
+    assertThat(COSTS.prices(new PeerTraffic(20, 1, 3, 1, true, BUSY, writes)).write())
+        .isGreaterThan(1.4 * COSTS.prices(new PeerTraffic(3, 1, 3, 1, true, BUSY, writes)).write());
   }
 
   @ParameterizedTest
@@ -70,24 +62,60 @@ class CostsTest {
       int nodes, int loops, int copies, boolean clusterClients, double rate, double micros) {
     Costs.Run run = new Costs.Run(nodes, loops, copies, clusterClients, rate, micros, 2000, 1);
 
-    assertThat(microsOfMix(Costs.of(run), run)).isCloseTo(micros, within(1e-6));
+    assertThat(Costs.of(run, CURVE).predict(run)).isCloseTo(micros, within(1e-6));
+    assertThat(Costs.of(run, CURVE).lowEnd().predict(run)).isCloseTo(micros, within(1e-6));
   }
 
   @Test
-  void takesNoCreditForMoreLoadThanWasMeasured() {
-    Costs costs = Costs.of(new Costs.Run(1, 1, 1, false, 20_000, 32, 2000, 1));
+  void theHighEndTakesNoCreditForMoreLoad() {
+    Costs costs = Costs.of(new Costs.Run(1, 1, 1, false, 5_000, 32, 2000, 1), CURVE);
+    Costs.Run busier = new Costs.Run(1, 1, 1, false, 60_000, 17, 2000, 1);
 
-    assertThat(microsOfMix(costs, new Costs.Run(1, 1, 1, false, 60_000, 17, 2000, 1)))
-        .isCloseTo(32, within(1e-6));
+    assertThat(costs.predict(busier)).isCloseTo(32, within(1e-6));
+    assertThat(costs.lowEnd().predict(busier)).isLessThan(25);
   }
 
-  /** The runs to which the model was fitted. */
-  @ParameterizedTest
-  @CsvSource({"3, 5000, 183", "3, 10000, 122", "3, 15000, 94", "1, 20000, 32"})
-  void oneRunPredictsOthersOfItsMachine(int nodes, double rate, double micros) {
-    Costs costs = Costs.of(new Costs.Run(3, 1, 3, false, 20_000, 78, 2000, 1));
+  @Test
+  void theLowEndFallsToTheBusiestMeasurementAndNoFurther() {
+    Costs low = Costs.of(three(10_000, 122), CURVE).lowEnd();
 
-    assertThat(microsOfMix(costs, new Costs.Run(nodes, 1, nodes, false, rate, micros, 2000, 1)))
+    assertThat(low.predict(three(20_000, 0))).isCloseTo(72, within(1e-6));
+    assertThat(low.predict(three(200_000, 0))).isCloseTo(72, within(1e-6));
+  }
+
+  @Test
+  void halfTheMeasuredCostHalvesThePrediction() {
+    Costs.Run large = new Costs.Run(20, 7, 3, false, 1_200_000, 0, 2000, 1);
+
+    assertThat(Costs.of(three(10_000, 61), CURVE).lowEnd().predict(large))
+        .isCloseTo(Costs.of(three(10_000, 122), CURVE).lowEnd().predict(large) / 2, within(1e-6));
+  }
+
+  @Test
+  void idleEventLoopsOfARunDoNotCount() {
+    assertThat(Costs.of(new Costs.Run(3, 7, 3, false, 10_000, 122, 2000, 1), CURVE))
+        .isEqualTo(Costs.of(three(10_000, 122), CURVE));
+  }
+
+  @Test
+  void eachOtherRegionAddsASendToAWrite() {
+    assertThat(COSTS.prices(new PeerTraffic(6, 1, 3, 3, true, BUSY, BUSY)).write())
+        .isCloseTo(20 + 23 * (2 + 2), within(1e-9));
+  }
+
+  /** Measurements on the machine of the curve's two runs. */
+  @ParameterizedTest
+  @CsvSource({
+    "3, false, 5000, 188",
+    "3, false, 15000, 88",
+    "3, true, 15000, 69",
+    "1, false, 20000, 32"
+  })
+  void twoRunsPredictOthersOfTheirMachine(
+      int nodes, boolean clusterClients, double rate, double micros) {
+    Costs.Run other = new Costs.Run(nodes, 1, nodes, clusterClients, rate, micros, 2000, 1);
+
+    assertThat(Costs.of(three(10_000, 122), CURVE).lowEnd().predict(other))
         .isCloseTo(micros, withinPercentage(20));
   }
 }

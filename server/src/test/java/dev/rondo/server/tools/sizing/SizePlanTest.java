@@ -8,7 +8,8 @@ import dev.rondo.server.config.MemoryPlan;
 import org.junit.jupiter.api.Test;
 
 class SizePlanTest {
-  private static final Costs COSTS = new Costs(10, 20, 0.5);
+  private static final Costs COSTS =
+      new Costs(Costs.Cost.whenBusy(10), Costs.Cost.whenBusy(20), new RateCurve(20_000, 0.5));
   private static final SizePlan.Machine MACHINE = machine(4, Long.MAX_VALUE, 0.2);
 
   private static SizePlan.Machine machine(int cores, long diskBandwidth, double diskMillis) {
@@ -16,11 +17,11 @@ class SizePlanTest {
   }
 
   private static SizePlan.Load load(double reads, double writes, int failures) {
-    return new SizePlan.Load(1_000_000, 1_900, 1, 0, reads, writes, 0, false, 3, failures);
+    return new SizePlan.Load(1_000_000, 1_900, 1, 0, reads, writes, 0, false, 3, failures, 1);
   }
 
   private static SizePlan.Load idle(long sessions, double sessionSeconds) {
-    return new SizePlan.Load(sessions, 1_900, 1, sessionSeconds, 0, 0, 0, false, 3, 1);
+    return new SizePlan.Load(sessions, 1_900, 1, sessionSeconds, 0, 0, 0, false, 3, 1, 1);
   }
 
   @Test
@@ -58,7 +59,7 @@ class SizePlanTest {
 
   @Test
   void readFromTheDiskIsNotForwardedAgain() {
-    SizePlan.Load tenth = new SizePlan.Load(1_000_000, 1_900, 1, 0, 1_000, 0, 0.1, false, 3, 1);
+    SizePlan.Load tenth = new SizePlan.Load(1_000_000, 1_900, 1, 0, 1_000, 0, 0.1, false, 3, 1, 1);
     double more =
         SizePlan.withNodes(6, tenth, MACHINE).readMicros()
             - SizePlan.withNodes(6, load(1_000, 0, 1), MACHINE).readMicros();
@@ -85,14 +86,14 @@ class SizePlanTest {
   void aSlowDiskNeedsMoreNodes() {
     SizePlan plan = SizePlan.of(load(0, 20_000, 1), machine(4, 50_000_000, 0.2));
 
-    // 60,000 stored writes of 3,280 bytes, at 35 MB per second
-    assertThat(plan.nodes()).isEqualTo(6 + 1);
+    // 60,000 stored writes of 5,940 bytes with those of the collector, at 35 MB per second
+    assertThat(plan.nodes()).isEqualTo(11 + 1);
     assertThat(plan.degraded().limit().resource()).isEqualTo("disk bandwidth");
   }
 
   @Test
   void aSerialStageNeedsMoreNodesWhateverTheCores() {
-    SizePlan.Load cold = new SizePlan.Load(1_000, 1_900, 1, 0, 20_000, 0, 1, true, 3, 1);
+    SizePlan.Load cold = new SizePlan.Load(1_000, 1_900, 1, 0, 20_000, 0, 1, true, 3, 1, 1);
 
     SizePlan plan = SizePlan.of(cold, machine(8, Long.MAX_VALUE, 1));
 
@@ -102,11 +103,46 @@ class SizePlanTest {
 
   @Test
   void theCollectorLimitsManyWritesOnASlowDisk() {
-    SizePlan.Load writes = new SizePlan.Load(1_000, 1_900, 1, 0, 0, 200_000, 0, true, 3, 1);
+    SizePlan.Load writes = new SizePlan.Load(1_000, 1_900, 1, 0, 0, 200_000, 0, true, 3, 1, 1);
 
     SizePlan plan = SizePlan.of(writes, machine(8, Long.MAX_VALUE, 5));
 
     assertThat(plan.degraded().limit().resource()).isEqualTo("collector");
+  }
+
+  @Test
+  void aRegionSendsEachWriteToEachOtherRegion() {
+    SizePlan one = SizePlan.withNodes(6, load(0, 60_000, 1), MACHINE);
+    SizePlan three =
+        SizePlan.withNodes(
+            6, new SizePlan.Load(1_000_000, 1_900, 1, 0, 0, 60_000, 0, false, 3, 1, 3), MACHINE);
+
+    assertThat(three.networkBytes() - one.networkBytes())
+        .isCloseTo(2 * 10_000 * 2_150L, within(1L));
+    assertThat(three.cores()).isGreaterThan(1.4 * one.cores());
+    assertThat(three.diskBytes()).isEqualTo(one.diskBytes());
+  }
+
+  @Test
+  void recommendsClusterClientsIfTheCpusAreTheLimit() {
+    PlanRange plain = PlanRange.of(load(500_000, 0, 1), MACHINE);
+    PlanRange smaller = plain.smallerSetup(MACHINE).orElseThrow();
+
+    assertThat(smaller.load()).isEqualTo(plain.load().withSetup(true, 1));
+    assertThat(smaller.high().nodes()).isLessThan(plain.high().nodes());
+    assertThat(smaller.smallerSetup(MACHINE)).isEmpty();
+  }
+
+  @Test
+  void recommendsCompressionOnlyIfTheDiskIsTheLimit() {
+    SizePlan.Machine slowDisk = machine(4, 50_000_000, 0.2);
+    SizePlan.Load writes = load(0, 20_000, 1);
+    SizePlan.Load compressedReads = load(5_000_000, 0, 1).withSetup(true, 3);
+
+    assertThat(PlanRange.of(writes, slowDisk).smallerSetup(slowDisk).map(PlanRange::load))
+        .contains(writes.withSetup(false, 3));
+    assertThat(PlanRange.of(compressedReads, MACHINE).smallerSetup(MACHINE).map(PlanRange::load))
+        .contains(compressedReads.withSetup(true, 1));
   }
 
   @Test
@@ -122,11 +158,13 @@ class SizePlanTest {
   void compressionSavesMemoryAndDiskButNoNetwork() {
     SizePlan plain =
         SizePlan.withNodes(
-            6, new SizePlan.Load(100_000_000, 1_900, 1, 0, 5_000, 1_000, 0, false, 3, 1), MACHINE);
+            6,
+            new SizePlan.Load(100_000_000, 1_900, 1, 0, 5_000, 1_000, 0, false, 3, 1, 1),
+            MACHINE);
     SizePlan compressed =
         SizePlan.withNodes(
             6,
-            new SizePlan.Load(100_000_000, 1_900, 3.8, 0, 5_000, 1_000, 0, false, 3, 1),
+            new SizePlan.Load(100_000_000, 1_900, 3.8, 0, 5_000, 1_000, 0, false, 3, 1, 1),
             MACHINE);
 
     assertThat((double) compressed.diskBytes() / plain.diskBytes()).isBetween(0.29, 0.31);
