@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.session.FindByIndexNameSessionRepository;
@@ -18,8 +19,8 @@ import org.springframework.session.data.redis.config.annotation.web.http.RedisIn
 /**
  * The load of scripts/benchmark spring-session: three applications, each with one shared connection.
  *
- * <p>Each line of the input is a round: SECONDS default|indexed PORT NODES. The answer is a line:
- * web requests, web requests per second, and errors.
+ * <p>Each line of the input is a round: SECONDS RATE default|indexed PORT NODES. A RATE of 0 is
+ * the highest. The answer is a line: web requests, web requests per second, and errors.
  */
 public final class SpringLoad {
   private static final int APPLICATIONS = 3;
@@ -29,7 +30,14 @@ public final class SpringLoad {
 
   private final AtomicLong requests = new AtomicLong();
   private final AtomicLong errors = new AtomicLong();
+  private final AtomicLong turns = new AtomicLong();
+  private final long firstTurnNanos = System.nanoTime();
+  private final int fixedRate;
   private volatile boolean isOver;
+
+  private SpringLoad(int fixedRate) {
+    this.fixedRate = fixedRate;
+  }
 
   public static void main(String[] arguments) throws IOException, InterruptedException {
     BufferedReader input = new BufferedReader(new InputStreamReader(System.in));
@@ -37,10 +45,11 @@ public final class SpringLoad {
       String[] words = line.split(" ");
       List<AnnotationConfigApplicationContext> applications = new ArrayList<>();
       for (int i = 0; i < APPLICATIONS; i++) {
-        int port = Integer.parseInt(words[2]) + i % Integer.parseInt(words[3]);
-        applications.add(application(words[1].equals("indexed"), port));
+        int port = Integer.parseInt(words[3]) + i % Integer.parseInt(words[4]);
+        applications.add(application(words[2].equals("indexed"), port));
       }
-      String answer = new SpringLoad().round(applications, Integer.parseInt(words[0]));
+      SpringLoad load = new SpringLoad(Integer.parseInt(words[1]));
+      String answer = load.round(applications, Integer.parseInt(words[0]));
       applications.forEach(AnnotationConfigApplicationContext::close);
       System.out.println(answer);
     }
@@ -90,10 +99,12 @@ public final class SpringLoad {
 
   /** The form, the login, some pages, and the logout. */
   private <S extends Session> void visit(SessionRepository<S> sessions) {
+    awaitTurn();
     S session = sessions.createSession();
     session.setAttribute("csrf", randomBytes(200));
     respond(sessions, session);
 
+    awaitTurn();
     session = sessions.findById(session.getId());
     String id = session.changeSessionId();
     session.setAttribute(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "user-" + id);
@@ -101,10 +112,22 @@ public final class SpringLoad {
     respond(sessions, session);
 
     for (int i = 0; i < TOUCHES && !isOver; i++) {
+      awaitTurn();
       respond(sessions, sessions.findById(id));
     }
+    awaitTurn();
     sessions.deleteById(id);
     requests.incrementAndGet();
+  }
+
+  /** At a fixed rate, waits until the next web request is due. */
+  private void awaitTurn() {
+    if (fixedRate > 0) {
+      long dueNanos = firstTurnNanos + turns.getAndIncrement() * 1_000_000_000L / fixedRate;
+      while (dueNanos - System.nanoTime() > 0) {
+        LockSupport.parkNanos(dueNanos - System.nanoTime());
+      }
+    }
   }
 
   private <S extends Session> void respond(SessionRepository<S> sessions, S session) {

@@ -1,7 +1,7 @@
 // The load of scripts/benchmark bullmq: BullMQ with 20 workers and as many producers.
 //
-// Each line of the input is a round: SECONDS CLIENTS PREFIX FIRST PORT NODES. The workers and producers share CLIENTS
-// connections of each kind, which use the ports from PORT on in turn, beginning with PORT + FIRST.
+// Each line of the input is a round: SECONDS RATE CLIENTS PREFIX FIRST PORT NODES. The workers and producers share CLIENTS
+// connections of each kind, which use the ports from PORT on in turn, beginning with PORT + FIRST. A RATE of 0 is the highest.
 // The answer is a line: jobs, jobs a second, errors, and the least jobs of a client in percent of the mean.
 
 import { createInterface } from "node:readline";
@@ -10,13 +10,13 @@ import { Queue, Worker } from "bullmq";
 
 const WORKERS = 20;
 
-// Producers pause at so many open jobs. So a round adds as many jobs as it completes, and no worker is idle.
+// Producers pause at so many open jobs. So a round adds as many jobs as it completes, and at the highest rate no worker is idle.
 const BACKLOG = 100;
 
 // At first the connections send their scripts, and the backlog fills. That time does not count for the rate.
 const START_MILLIS = 1000;
 
-async function round(seconds, clients, prefix, first, port, nodes) {
+async function round(seconds, fixedRate, clients, prefix, first, port, nodes) {
   const options = (i) => ({ prefix, connection: { host: "127.0.0.1", port: port + ((first + i) % nodes) } });
   const completed = Array(clients).fill(0);
   const paused = [];
@@ -40,9 +40,12 @@ async function round(seconds, clients, prefix, first, port, nodes) {
   );
   await Promise.all([...queues, ...workers].map((each) => each.waitUntilReady()));
 
+  const firstTurn = performance.now();
   const producers = Array.from({ length: WORKERS }, async (_, i) => {
     const queue = queues[i % clients];
     for (let number = 0; !isOver; number++) {
+      if (fixedRate) await sleep(Math.max(0, firstTurn + ((number * WORKERS + i) * 1000) / fixedRate - performance.now()));
+      if (isOver) break;
       open++;
       await queue.add("job", { number }).catch(report);
       if (open >= BACKLOG && !isOver) await new Promise((resume) => paused.push(resume));
@@ -64,6 +67,6 @@ async function round(seconds, clients, prefix, first, port, nodes) {
 }
 
 for await (const line of createInterface({ input: process.stdin })) {
-  const [seconds, clients, prefix, first, port, nodes] = line.split(" ");
-  console.log(await round(Number(seconds), Number(clients), prefix, Number(first), Number(port), Number(nodes)));
+  const [seconds, rate, clients, prefix, first, port, nodes] = line.split(" ");
+  console.log(await round(Number(seconds), Number(rate), Number(clients), prefix, Number(first), Number(port), Number(nodes)));
 }

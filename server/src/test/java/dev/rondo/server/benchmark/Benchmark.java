@@ -2,8 +2,10 @@ package dev.rondo.server.benchmark;
 
 import dev.rondo.server.tools.bench.SessionWorkload;
 import dev.rondo.server.tools.bench.Workload;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
@@ -69,17 +71,14 @@ abstract class Benchmark implements Callable<Integer> {
 
   abstract void run(Testbed testbed) throws Exception;
 
-  /** The page of the manual that has the tables. */
+  /** The page of the manual that has the tables, unless they are in another reference page. */
   String page() {
     return "docs/reference/PERFORMANCE.md";
   }
 
   @Override
   public final Integer call() throws Exception {
-    Path page = Testbed.ROOT.resolve(page());
-    require(
-        section == null || tablesIn(Files.readString(page), section).find(),
-        "%s lacks <!-- %s: begin --> and <!-- %s: end -->".formatted(page(), section, section));
+    Path page = section == null ? null : pageWithMarkers();
     try (Testbed testbed = new Testbed(port, jars, nodeOptions)) {
       run(testbed);
       List<String> own = spec.root().commandLine().getParseResult().originalArgs();
@@ -95,6 +94,23 @@ abstract class Benchmark implements Callable<Integer> {
       Files.writeString(page, tablesIn(Files.readString(page), section).replaceFirst(tables));
     }
     return 0;
+  }
+
+  private Path pageWithMarkers() throws IOException {
+    List<Path> pages = new ArrayList<>();
+    try (Stream<Path> files = Files.list(Testbed.ROOT.resolve("docs/reference"))) {
+      Stream<Path> own = Stream.of(Testbed.ROOT.resolve(page()));
+      for (Path page : Stream.concat(own, files).distinct().toList()) {
+        if (page.toString().endsWith(".md") && tablesIn(Files.readString(page), section).find()) {
+          pages.add(page);
+        }
+      }
+    }
+    require(
+        !pages.isEmpty(),
+        "the manual lacks <!-- %s: begin --> and <!-- %s: end -->".formatted(section, section));
+    require(pages.size() == 1, "several pages have the markers of " + section + ": " + pages);
+    return pages.get(0);
   }
 
   static Matcher tablesIn(String page, String name) {

@@ -5,18 +5,23 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.rondo.server.redis.reply.RedisValue;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
  * A real client library on Rondo and on Redis. One process runs it for all rounds, because it has a
- * JIT compiler too. It reads a line for each round: seconds, its variant, the first port and the
- * number of ports. It answers with all operations, those per second, and errors.
+ * JIT compiler too. It reads a line for each round: seconds, the rate (0 for the highest), its
+ * variant, the first port and the number of ports. It answers with all operations, those per
+ * second, and errors.
  */
 abstract class LibraryBenchmark extends Benchmark {
-  private static final int WARM_UP_TURNS = 3;
+  private static final int WARM_UP_TURNS = 2;
 
   @Option(names = "--nodes", description = "Rondo's nodes. With several, Redis has two replicas.")
   int nodes = 3;
@@ -54,56 +59,98 @@ abstract class LibraryBenchmark extends Benchmark {
     List<Servers> builds =
         against == null ? List.of(rondo) : List.of(rondo, testbed.otherRondo(nodes, against));
     List<Servers> sides = Stream.concat(Stream.of(redis), builds.stream()).toList();
-    Table table =
+    warmUp(library, builds);
+    List<Servers> peers = sides.stream().filter(side -> !side.equals(rondo)).toList();
+    List<String> headings =
+        Testbed.words(sides, peers.stream().map(peer -> "Rondo relative to " + peer).toList());
+    Table throughput = new Table("highest throughput per second", headings);
+    Table cpu =
         new Table(
-            "per second | Redis | Rondo | relative to Redis | CPU time without the JIT"
-                + " compiler, relative to Redis | errors, Redis / Rondo");
-    Table ofBuilds =
-        new Table(
-            "per second | the other build | Rondo relative to it | CPU time without the JIT"
-                + " compiler, relative to it | its errors");
-    // In turns, because a build that was warmed up first would have idle time to finish compiling.
-    progress("warming up");
-    int turnSeconds = Math.max(1, warmUp / variants().size() / WARM_UP_TURNS);
+            "CPU time without the JIT compiler, µs each | fixed rate | lowest rate reached",
+            headings);
+    Map<Servers, Long> errors = new HashMap<>();
     for (Variant variant : variants()) {
-      var unused =
-          Rounds.inTurns(
-              WARM_UP_TURNS, builds, build -> measure(library, variant, build, turnSeconds));
-    }
-    for (Variant variant : variants()) {
-      Rounds<Servers, Outcome> runs =
-          Rounds.inTurns(rounds, sides, side -> measure(library, variant, side, seconds));
-      table.row(
+      Rounds<Servers, Outcome> full =
+          Rounds.inTurns(rounds, sides, side -> measure(library, variant, side, 0, seconds));
+      // CPU time per operation falls as the rate rises, so only equal rates can be compared.
+      int rate = halfOfSlowest(full);
+      Rounds<Servers, Outcome> fixed =
+          Rounds.inTurns(rounds, sides, side -> measure(library, variant, side, rate, seconds));
+      throughput.row(variant.title, cells(full, sides, rondo, Outcome::throughput));
+      cpu.row(
           variant.title,
-          runs.of(redis, Outcome::throughput).text(0),
-          runs.of(rondo, Outcome::throughput).text(0),
-          runs.ratio(rondo, redis, Outcome::throughput).text(2),
-          runs.ratio(rondo, redis, Outcome::cpuMicros).text(2),
-          runs.of(redis, Outcome::errors).sum() + " / " + runs.of(rondo, Outcome::errors).sum());
-      for (Servers other : builds.subList(1, builds.size())) {
-        ofBuilds.row(
-            variant.title,
-            runs.of(other, Outcome::throughput).text(0),
-            runs.ratio(rondo, other, Outcome::throughput).text(2),
-            runs.ratio(rondo, other, Outcome::cpuMicros).text(2),
-            runs.of(other, Outcome::errors).sum());
+          Sample.number(rate, 0),
+          Sample.number(slowest(fixed), 0),
+          cells(fixed, sides, rondo, Outcome::cpuMicros));
+      for (Servers side : sides) {
+        long count = full.of(side, Outcome::errors).sum() + fixed.of(side, Outcome::errors).sum();
+        errors.merge(side, count, Long::sum);
       }
     }
-    print(table);
-    if (against != null) {
-      print(ofBuilds);
+    print(throughput);
+    print(cpu);
+    print(
+        sides.stream()
+            .map(side -> side + " " + errors.get(side))
+            .collect(Collectors.joining(", ", "Errors: ", ".")));
+  }
+
+  /**
+   * Builds take turns, because one that was warmed up first would have idle time to finish
+   * compiling. A light and a full load take different branches, so both are sent.
+   */
+  private void warmUp(Process library, List<Servers> builds) throws Exception {
+    progress("warming up");
+    int turnSeconds = Math.max(1, warmUp / variants().size() / WARM_UP_TURNS / 2);
+    for (Variant variant : variants()) {
+      int rate =
+          halfOfSlowest(
+              Rounds.inTurns(
+                  WARM_UP_TURNS,
+                  builds,
+                  build -> measure(library, variant, build, 0, turnSeconds)));
+      var unused =
+          Rounds.inTurns(
+              WARM_UP_TURNS, builds, build -> measure(library, variant, build, rate, turnSeconds));
     }
   }
 
-  private Outcome measure(Process library, Variant variant, Servers side, int seconds)
+  private static int halfOfSlowest(Rounds<Servers, Outcome> runs) {
+    return Math.max(1, (int) (slowest(runs) / 2));
+  }
+
+  /** The median throughput of the slowest side. */
+  private static double slowest(Rounds<Servers, Outcome> runs) {
+    return runs.results().keySet().stream()
+        .mapToDouble(side -> runs.of(side, Outcome::throughput).median())
+        .min()
+        .orElseThrow();
+  }
+
+  /** The figure of each side, followed by Rondo's relative to each other side. */
+  private static List<String> cells(
+      Rounds<Servers, Outcome> runs,
+      List<Servers> sides,
+      Servers rondo,
+      ToDoubleFunction<Outcome> figure) {
+    return Stream.concat(
+            sides.stream().map(side -> runs.of(side, figure).text(0)),
+            sides.stream()
+                .filter(side -> !side.equals(rondo))
+                .map(peer -> runs.ratio(rondo, peer, figure).text(2)))
+        .toList();
+  }
+
+  private Outcome measure(Process library, Variant variant, Servers side, int rate, int seconds)
       throws IOException {
     side.call("FLUSHALL");
     CpuTime before = side.cpu();
     library
         .outputWriter(UTF_8)
         .append(
-            "%d %s %d %d\n"
-                .formatted(seconds, arguments(variant, side), side.port(), side.entries().size()))
+            "%d %d %s %d %d\n"
+                .formatted(
+                    seconds, rate, arguments(variant, side), side.port(), side.entries().size()))
         .flush();
     String answer = library.inputReader(UTF_8).readLine();
     if (answer == null) {
@@ -119,7 +166,7 @@ abstract class LibraryBenchmark extends Benchmark {
       name = "spring-session",
       description =
           "Spring Session with Lettuce: 32 threads log in, touch the session 17 times, and"
-              + " log out. Takes about three minutes.")
+              + " log out. Takes about five minutes.")
   static final class SpringSession extends LibraryBenchmark {
     @Override
     Process startLibrary(Testbed testbed) throws Exception {
@@ -146,7 +193,7 @@ abstract class LibraryBenchmark extends Benchmark {
       name = "bullmq",
       description =
           "BullMQ with 20 workers and as many producers on one queue with a hash tag. Needs"
-              + " node and npm, and takes about three minutes.")
+              + " node and npm, and takes about five minutes.")
   static final class BullMq extends LibraryBenchmark {
     @Option(names = "--prefix", description = "Of the keys; without braces, they are in any slot.")
     String prefix = "{bull}";

@@ -246,11 +246,7 @@ final class RestartsBenchmark extends Benchmark {
 
   private static void awaitReplication(Servers redis, List<ServerAddress> sentinels)
       throws Exception {
-    for (ServerAddress sentinel : sentinels) {
-      Testbed.await(
-          "the Sentinels",
-          () -> Servers.info(sentinel).text("master0").contains("slaves=2,sentinels=3"));
-    }
+    Testbed.awaitSentinels(sentinels);
     Testbed.await(
         "Redis's replicas",
         () -> Testbed.onlineReplicas(redis.processes().get(masterOf(redis, sentinels))) == 2);

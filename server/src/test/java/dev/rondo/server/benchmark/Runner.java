@@ -21,6 +21,7 @@ import picocli.CommandLine.Command;
       LoopsBenchmark.class,
       RegionsBenchmark.class,
       RestartsBenchmark.class,
+      FailoverBenchmark.class,
       SoakBenchmark.class,
       ChurnBenchmark.class,
       CompressionBenchmark.class,

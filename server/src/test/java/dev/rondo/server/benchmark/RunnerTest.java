@@ -50,6 +50,7 @@ class RunnerTest {
     "web strings,unknown workload strings",
     "web page/49 -- --io-threads 1,more connections",
     "mix --write nowhere,lacks <!-- nowhere: begin -->",
+    "web strings --write web,unknown workload strings",
     "soak --minutes 2000,at most 1200",
     "commands --scenarios flood,unknown scenario flood",
     "commands --single,need --cluster",

@@ -22,6 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /**
@@ -96,6 +97,16 @@ final class Testbed implements AutoCloseable {
         List.of(options),
         nodeOptions);
     return node;
+  }
+
+  /** Starts nodes on consecutive ports, each with the options for its index. */
+  Servers nodes(int firstPort, int count, IntFunction<List<?>> options) throws Exception {
+    train();
+    Servers nodes = servers("Rondo", firstPort, count);
+    for (int i = 0; i < count; i++) {
+      serve(nodes, i, RONDO, "server", "--node-memory", "2gb", options.apply(i), nodeOptions);
+    }
+    return nodes;
   }
 
   /**
@@ -212,6 +223,15 @@ final class Testbed implements AutoCloseable {
       startRedis(sentinels, i, "--sentinel");
     }
     return sentinels;
+  }
+
+  /** Waits until each of Redis's Sentinels knows both replicas and the other Sentinels. */
+  static void awaitSentinels(List<ServerAddress> sentinels) throws Exception {
+    for (ServerAddress sentinel : sentinels) {
+      await(
+          "the Sentinels",
+          () -> Servers.info(sentinel).text("master0").contains("slaves=2,sentinels=3"));
+    }
   }
 
   private static void configure(Servers redis, int index, Object... lines) throws IOException {

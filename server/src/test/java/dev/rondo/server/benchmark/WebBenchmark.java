@@ -98,22 +98,65 @@ final class WebBenchmark extends Benchmark {
     }
   }
 
-  private record Pair(Side peer, Side rondo) {}
+  /** A column of a table, with a sample for each case. */
+  private record Column(String heading, List<Sample> samples, int decimals, boolean showsRange) {
+    String cell(int row) {
+      Sample sample = samples.get(row);
+      return showsRange ? sample.text(decimals) : Sample.number(sample.median(), decimals);
+    }
+
+    String mean() {
+      Sample medians = new Sample(samples.stream().map(Sample::median).toList());
+      return Sample.number(medians.geometricMean(), decimals);
+    }
+  }
+
+  /** One figure of all products, each of which has a side for each case. Rondo is the last. */
+  private record Figure(
+      List<List<Side>> products, Rounds<Side, Result> runs, ToDoubleFunction<Result> value) {
+    List<Column> absolute(String prefix, int decimals) {
+      return products.stream()
+          .map(
+              sides ->
+                  new Column(
+                      prefix + sides.get(0).name(),
+                      sides.stream().map(side -> runs.of(side, value)).toList(),
+                      decimals,
+                      false))
+          .toList();
+    }
+
+    List<Column> relative() {
+      return products.subList(0, products.size() - 1).stream()
+          .map(peer -> relativeTo(peer, "Rondo relative to " + peer.get(0).name(), true))
+          .toList();
+    }
+
+    Column relativeTo(List<Side> peer, String heading, boolean showsRange) {
+      List<Side> rondo = products.get(products.size() - 1);
+      List<Sample> ratios =
+          IntStream.range(0, peer.size())
+              .mapToObj(i -> runs.ratio(rondo.get(i), peer.get(i), value))
+              .toList();
+      return new Column(heading, ratios, 2, showsRange);
+    }
+  }
 
   @Override
   void run(Testbed testbed) throws Exception {
     List<Case> cases = names.stream().distinct().map(this::parse).toList();
     List<Side> redis = fill(testbed.redis(nodes == 1 ? 0 : 2), cases);
     List<Side> rondo = fill(testbed.rondo(nodes), cases);
-    List<List<Side>> peers = new ArrayList<>(List.of(redis));
+    List<List<Side>> products = new ArrayList<>(List.of(redis));
     if (nodes > 1) {
-      peers.add(redis.stream().map(Side::waiting).toList());
+      products.add(redis.stream().map(Side::waiting).toList());
     }
     List<Side> other =
         against == null ? List.of() : fill(testbed.otherRondo(nodes, against), cases);
     if (against != null) {
-      peers.add(other);
+      products.add(other);
     }
+    products.add(rondo);
     progress("warming up");
     // A light and a full load take different branches, for which Java compiles again.
     for (int pass = 0; pass < 4; pass++) {
@@ -123,29 +166,58 @@ final class WebBenchmark extends Benchmark {
     }
     List<Side> sides = new ArrayList<>();
     for (int i = 0; i < cases.size(); i++) {
-      for (List<Side> peer : peers) {
-        sides.add(peer.get(i));
+      for (List<Side> product : products) {
+        sides.add(product.get(i));
       }
-      sides.add(rondo.get(i));
     }
     Rounds<Side, Result> fixed =
         Rounds.inTurns(rounds, sides, side -> side.measure(false, seconds));
     Rounds<Side, Result> full =
         Rounds.inTurns(rounds, sides, side -> side.measure(true, seconds / 2.0));
-    for (List<Side> peer : peers) {
-      List<Pair> pairs =
-          IntStream.range(0, cases.size())
-              .mapToObj(i -> new Pair(peer.get(i), rondo.get(i)))
-              .toList();
-      String name = peer.get(0).name();
-      print(table(name, pairs, fixed, full));
-      print(
-          "Cells with a slash have %s / Rondo. Failed requests: %d / %d."
-              .formatted(
-                  name,
-                  failures(fixed, peer) + failures(full, peer),
-                  failures(fixed, rondo) + failures(full, rondo)));
-    }
+    report(cases, products, fixed, full);
+  }
+
+  private void report(
+      List<Case> cases,
+      List<List<Side>> products,
+      Rounds<Side, Result> fixed,
+      Rounds<Side, Result> full) {
+    Figure throughput = new Figure(products, full, Result::throughput);
+    print(
+        table(
+            "highest throughput per second",
+            cases,
+            List.of(throughput.absolute("", 0), throughput.relative())));
+
+    List<Sample> rates =
+        cases.stream().map(test -> new Sample(List.of((double) test.rate))).toList();
+    Figure cpu = new Figure(products, fixed, Result::cpuWithoutCompiler);
+    Column withCompiler =
+        new Figure(products, fixed, Result::cpu)
+            .relativeTo(products.get(0), "relative to Redis, with the JIT compiler", false);
+    print(
+        table(
+            "CPU time per request, µs",
+            cases,
+            List.of(
+                List.of(new Column("fixed rate", rates, 0, false)),
+                cpu.absolute("", 0),
+                cpu.relative(),
+                List.of(withCompiler))));
+
+    print(
+        table(
+            "latency at the fixed rate, ms",
+            cases,
+            List.of(
+                new Figure(products, fixed, Result::p50).absolute("p50, ", 2),
+                new Figure(products, fixed, Result::p99).absolute("p99, ", 1))));
+    print(
+        products.stream()
+            .map(
+                sides ->
+                    sides.get(0).name() + " " + (failures(fixed, sides) + failures(full, sides)))
+            .collect(Collectors.joining(", ", "Failed requests: ", ".")));
   }
 
   private Case parse(String name) {
@@ -190,52 +262,20 @@ final class WebBenchmark extends Benchmark {
         .toList();
   }
 
-  private static Table table(
-      String peer, List<Pair> pairs, Rounds<Side, Result> fixed, Rounds<Side, Result> full) {
-    Table table =
-        new Table(
-            "workload | highest throughput per second | relative to " + peer,
-            "fixed rate | CPU time per request, µs | relative to "
-                + peer
-                + " | with the JIT compiler",
-            "p50, ms | p99, ms");
-    for (Pair pair : pairs) {
-      table.row(
-          "`" + pair.rondo.test.name + "`",
-          medians(full, pair, Result::throughput, 0),
-          full.ratio(pair.rondo, pair.peer, Result::throughput).text(2),
-          Sample.number(pair.rondo.test.rate, 0),
-          medians(fixed, pair, Result::cpuWithoutCompiler, 0),
-          fixed.ratio(pair.rondo, pair.peer, Result::cpuWithoutCompiler).text(2),
-          Sample.number(fixed.ratio(pair.rondo, pair.peer, Result::cpu).median(), 1),
-          medians(fixed, pair, Result::p50, 1),
-          medians(fixed, pair, Result::p99, 0));
+  private static Table table(String title, List<Case> cases, List<List<Column>> groups) {
+    List<Column> columns = groups.stream().flatMap(List::stream).toList();
+    Table table = new Table(title, columns.stream().map(Column::heading).toList());
+    for (Case test : cases) {
+      int row = cases.indexOf(test);
+      table.row("`" + test.name + "`", columns.stream().map(column -> column.cell(row)).toList());
     }
-    if (pairs.size() > 1) {
-      table.row(
-          List.of("geometric mean", "", mean(full, pairs, Result::throughput), "", ""),
-          mean(fixed, pairs, Result::cpuWithoutCompiler),
-          mean(fixed, pairs, Result::cpu),
-          List.of("", ""));
+    if (cases.size() > 1) {
+      table.row("geometric mean", columns.stream().map(Column::mean).toList());
     }
     return table;
   }
 
-  private static String medians(
-      Rounds<Side, Result> runs, Pair pair, ToDoubleFunction<Result> figure, int decimals) {
-    return Stream.of(pair.peer, pair.rondo)
-        .map(side -> Sample.number(runs.of(side, figure).median(), decimals))
-        .collect(Collectors.joining(" / "));
-  }
-
   private static long failures(Rounds<Side, Result> runs, List<Side> sides) {
     return sides.stream().mapToLong(side -> runs.of(side, Result::failures).sum()).sum();
-  }
-
-  private static String mean(
-      Rounds<Side, Result> runs, List<Pair> pairs, ToDoubleFunction<Result> figure) {
-    List<Double> ratios =
-        pairs.stream().map(pair -> runs.ratio(pair.rondo, pair.peer, figure).median()).toList();
-    return Sample.number(new Sample(ratios).geometricMean(), 2);
   }
 }

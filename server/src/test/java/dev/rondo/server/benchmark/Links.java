@@ -1,0 +1,132 @@
+package dev.rondo.server.benchmark;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+
+/**
+ * TCP proxies on loopback between servers. A link that is cut is silent for good, like a broken
+ * cable: neither bytes nor the end of a connection arrive.
+ */
+final class Links implements AutoCloseable {
+  private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+  private static final int GREETING_BYTES = 256;
+  private static final int CHUNK_BYTES = 16 << 10;
+
+  private final Set<Closeable> sockets = ConcurrentHashMap.newKeySet();
+  private volatile Predicate<Link> isCut = link -> false;
+
+  /** One connection through a proxy. */
+  static final class Link {
+    private final int proxyPort;
+    private volatile String greeting = "";
+
+    private Link(int proxyPort) {
+      this.proxyPort = proxyPort;
+    }
+
+    boolean leadsTo(int port) {
+      return proxyPort == port;
+    }
+
+    /** Whether the first bytes of the connecting side contain a text in ISO 8859-1. */
+    boolean greetsWith(String text) {
+      return greeting.contains(text);
+    }
+
+    private void note(byte[] chunk, int length) {
+      int missing = GREETING_BYTES - greeting.length();
+      if (missing > 0) {
+        greeting = greeting.concat(new String(chunk, 0, Math.min(length, missing), ISO_8859_1));
+      }
+    }
+  }
+
+  /** Starts a proxy. The connecting side must send first. */
+  void forward(int proxyPort, int serverPort) throws IOException {
+    ServerSocket listener = new ServerSocket(proxyPort, 0, LOOPBACK);
+    sockets.add(listener);
+    var unused = Benchmark.inBackground(() -> accept(listener, serverPort));
+  }
+
+  /** Cuts these links, including those that are opened later. */
+  void cut(Predicate<Link> which) {
+    isCut = which;
+  }
+
+  /** Ends with an exception when the listener is closed. */
+  private Void accept(ServerSocket listener, int serverPort) throws IOException {
+    while (true) {
+      Socket client = listener.accept();
+      Link link = new Link(listener.getLocalPort());
+      var unused = Benchmark.inBackground(() -> upload(link, client, serverPort));
+    }
+  }
+
+  /** Connects only for bytes that pass, so that no refusal of a connection crosses a cut link. */
+  private Void upload(Link link, Socket client, int serverPort) throws IOException {
+    Socket server = new Socket();
+    sockets.add(client);
+    sockets.add(server);
+    try {
+      client.setTcpNoDelay(true);
+      server.setTcpNoDelay(true);
+      byte[] chunk = new byte[CHUNK_BYTES];
+      for (int length; (length = client.getInputStream().read(chunk)) > 0; ) {
+        link.note(chunk, length);
+        if (isCut.test(link)) {
+          continue;
+        }
+        if (!server.isConnected()) {
+          server.connect(new InetSocketAddress(LOOPBACK, serverPort));
+          var unused = Benchmark.inBackground(() -> download(link, server, client));
+        }
+        server.getOutputStream().write(chunk, 0, length);
+      }
+      return null;
+    } finally {
+      end(link, client, server);
+    }
+  }
+
+  private Void download(Link link, Socket server, Socket client) throws IOException {
+    try {
+      byte[] chunk = new byte[CHUNK_BYTES];
+      for (int length; (length = server.getInputStream().read(chunk)) > 0; ) {
+        if (!isCut.test(link)) {
+          client.getOutputStream().write(chunk, 0, length);
+        }
+      }
+      return null;
+    } finally {
+      end(link, server, client);
+    }
+  }
+
+  private void end(Link link, Socket ended, Socket other) throws IOException {
+    close(ended);
+    if (!isCut.test(link)) {
+      close(other);
+    }
+  }
+
+  private void close(Closeable socket) throws IOException {
+    sockets.remove(socket);
+    socket.close();
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (Closeable socket : sockets) {
+      close(socket);
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package dev.rondo.server.benchmark;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.server.tools.bench.FreePorts;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.SplittableRandom;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class LinksTest {
+  private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+
+  @Test
+  void dropsTheBytesOfACutLinkAndPassesTheOthers() throws Exception {
+    int proxy = FreePorts.range(1, new SplittableRandom());
+    try (ServerSocket server = new ServerSocket(0, 0, LOOPBACK);
+        Links links = new Links()) {
+      links.forward(proxy, server.getLocalPort());
+      try (Socket a = greet(proxy, 'a');
+          Socket ofA = server.accept();
+          Socket b = greet(proxy, 'b');
+          Socket ofB = server.accept()) {
+        assertThat(ofA.getInputStream().read()).isEqualTo('a');
+        assertThat(ofB.getInputStream().read()).isEqualTo('b');
+        CountDownLatch dropped = new CountDownLatch(2);
+        links.cut(
+            link -> {
+              if (link.greetsWith("a")) {
+                dropped.countDown();
+              }
+              return link.greetsWith("a");
+            });
+        a.getOutputStream().write('x');
+        ofA.getOutputStream().write('y');
+        dropped.await();
+        ofB.getOutputStream().write('z');
+        assertThat(b.getInputStream().read()).isEqualTo('z');
+
+        links.cut(link -> false);
+        a.getOutputStream().write('1');
+        ofA.getOutputStream().write('2');
+        assertThat(ofA.getInputStream().read()).isEqualTo('1');
+        assertThat(a.getInputStream().read()).isEqualTo('2');
+      }
+    }
+  }
+
+  private static Socket greet(int port, char greeting) throws IOException {
+    Socket socket = new Socket(LOOPBACK, port);
+    socket.getOutputStream().write(greeting);
+    return socket;
+  }
+}
