@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /** The files of a body log in arrays. A power loss keeps what was forced. */
 public final class SimBodyFiles implements BodyFiles {
@@ -79,11 +78,13 @@ public final class SimBodyFiles implements BodyFiles {
   }
 
   @Override
-  public synchronized byte @Nullable [] read(long start, long offset, int length) {
+  public synchronized boolean read(long start, long offset, byte[] into, int length) {
     File file = files.get(start);
-    return file == null || offset + length > file.bytes.length
-        ? null
-        : Arrays.copyOfRange(file.bytes, (int) offset, (int) offset + length);
+    if (file == null || offset + length > file.bytes.length) {
+      return false;
+    }
+    System.arraycopy(file.bytes, (int) offset, into, 0, length);
+    return true;
   }
 
   @Override

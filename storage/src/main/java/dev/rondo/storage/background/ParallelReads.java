@@ -21,7 +21,7 @@ public final class ParallelReads {
   private static final int SLOW_READS = 2;
 
   private static final int MIN_READS_PER_THREAD = 4;
-  private static final int MAX_LANES = 4;
+  private static final int MAX_LANES = 8;
 
   private final StoreThreads threads;
   private final JobAccount account;
@@ -50,12 +50,12 @@ public final class ParallelReads {
   }
 
   /**
-   * As {@link #readAll}, for idempotent tasks that take long, and charge their own steps. They use
-   * at most half of the CPUs.
+   * As {@link #readAll}, for idempotent tasks that take long, and charge their own steps. They wait
+   * for the disk half of the time, and the budget limits their CPU time. One CPU is always left.
    */
   public <K, V> List<V> runAll(List<K> keys, Function<K, V> task) {
     Batch<K, V> batch = new Batch<>(keys, task);
-    int lanes = Math.min(keys.size(), Math.min(MAX_LANES, threads.cpus() / 2));
+    int lanes = Math.min(keys.size(), Math.min(MAX_LANES, threads.cpus() - 1));
     return finish(batch, lanes - 1, batch::readRest);
   }
 

@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,24 +91,24 @@ public final class BodyDirectory implements BodyFiles {
   }
 
   @Override
-  public byte @Nullable [] read(long start, long offset, int length) throws IOException {
-    ByteBuffer into = ByteBuffer.allocate(length);
+  public boolean read(long start, long offset, byte[] bytes, int length) throws IOException {
+    ByteBuffer into = ByteBuffer.wrap(bytes, 0, length);
     while (into.hasRemaining()) {
       FileChannel file = readers.get(start);
       try {
         file = file != null ? file : open(start);
         if (file.read(into, offset + into.position()) < 0) {
-          return null;
+          return false;
         }
       } catch (NoSuchFileException deleted) {
-        return null;
+        return false;
       } catch (ClosedByInterruptException e) {
         throw e;
       } catch (ClosedChannelException byAnotherThread) {
         readers.remove(start, file);
       }
     }
-    return into.array();
+    return true;
   }
 
   private synchronized FileChannel open(long start) throws IOException {

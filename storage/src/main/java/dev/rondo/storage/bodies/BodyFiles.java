@@ -5,7 +5,6 @@ import dev.rondo.storage.log.LogFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** The files of a body log, each named by the position at which it begins. Thread-safe. */
 public interface BodyFiles extends AutoCloseable {
@@ -16,8 +15,8 @@ public interface BodyFiles extends AutoCloseable {
   /** A new, empty file; it replaces one of this name. */
   LogFile create(long start) throws IOException;
 
-  /** Some bytes of a file; null if it does not exist, or ends before them. */
-  byte @Nullable [] read(long start, long offset, int length) throws IOException;
+  /** Reads some bytes of a file; false if it does not exist, or ends before them. */
+  boolean read(long start, long offset, byte[] into, int length) throws IOException;
 
   /** Waits until a file that an earlier process wrote is on the disk. */
   void force(long start) throws IOException;

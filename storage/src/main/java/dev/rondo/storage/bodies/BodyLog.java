@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,7 +43,7 @@ public final class BodyLog implements AutoCloseable {
   private static final int SCRATCH_BYTES = 32 << 10;
 
   /** Many times the longest record. */
-  private static final int PART_BYTES = 256 << 10;
+  public static final int PART_BYTES = 256 << 10;
 
   /** Records are encoded outside the lock of the tail. */
   private static final ThreadLocal<byte[]> SCRATCH =
@@ -221,11 +222,30 @@ public final class BodyLog implements AutoCloseable {
    * Passes the next records of one file to a reader, each with its position.
    *
    * @param offset where a record begins
+   * @param buffer of {@link #PART_BYTES}, or as long as the file; the reader gets copies
+   * @param isSkipped is asked once for each record, in order
    * @return their length; 0 if that record is damaged or torn, or the file was deleted
    */
-  public int readPart(Segment file, long offset, ObjLongConsumer<BodyRecord> reader) {
-    int length = (int) Math.min(PART_BYTES, file.bytes() - offset);
-    return readRecords(file.start(), offset, length, Long.MAX_VALUE, reader).bytes();
+  public int readPart(
+      Segment file,
+      long offset,
+      byte[] buffer,
+      BiPredicate<Key, Body> isSkipped,
+      ObjLongConsumer<BodyRecord> reader) {
+    int length = (int) Math.min(buffer.length, file.bytes() - offset);
+    ByteCursor part = ByteCursor.wrap(buffer, 0, length);
+    if (!readFile(file.start(), offset, buffer, length)) {
+      return 0;
+    }
+    int used = 0;
+    for (Key key = BodyRecord.skip(part); key != null; key = BodyRecord.skip(part)) {
+      long position = file.start() + offset + used;
+      if (!isSkipped.test(key, Body.logged(position, part.position() - used))) {
+        reader.accept(BodyRecord.copy(key, part, used), position);
+      }
+      used = part.position();
+    }
+    return used;
   }
 
   /** The length of the records that a reader got, and whether it could have got more. */
@@ -238,10 +258,11 @@ public final class BodyLog implements AutoCloseable {
         ByteCursor.wrap(Objects.requireNonNullElse(readFile(start, offset, length), new byte[0]));
     int used = 0;
     long plainBytes = 0;
-    for (BodyRecord each = BodyRecord.next(part); each != null; each = BodyRecord.next(part)) {
+    for (Key key = BodyRecord.skip(part); key != null; key = BodyRecord.skip(part)) {
       if (plainBytes >= maxPlainBytes) {
         return new Passed(used, plainBytes, true);
       }
+      BodyRecord each = BodyRecord.copy(key, part, used);
       Body body = each.at(start + offset + used);
       reader.accept(each, body.id());
       used = part.position();
@@ -251,8 +272,13 @@ public final class BodyLog implements AutoCloseable {
   }
 
   private byte @Nullable [] readFile(long start, long offset, int length) {
+    byte[] bytes = new byte[length];
+    return readFile(start, offset, bytes, length) ? bytes : null;
+  }
+
+  private boolean readFile(long start, long offset, byte[] into, int length) {
     try {
-      return files.read(start, offset, length);
+      return files.read(start, offset, into, length);
     } catch (IOException e) {
       throw StoreException.io("the body log cannot be read: " + e.getMessage(), e);
     }

@@ -84,24 +84,35 @@ public record BodyRecord(Key key, byte[] bytes, int bodyStart) {
   }
 
   /**
-   * Reads the next of several records. Only its head has its length, so its body is parsed.
+   * Checks the next of several records without copying it, and moves to its end. Only its head has
+   * its length, so its body is parsed.
    *
-   * @return null if it is cut short or damaged
+   * @return its key; null if it is cut short or damaged
    */
-  static @Nullable BodyRecord next(ByteCursor from) {
-    int start = from.position();
+  static @Nullable Key skip(ByteCursor from) {
     try {
-      var unused = from.skip(CHECKSUM_BYTES + 2);
-      var unusedKey = Varint.readBytes(from);
+      int checksum = from.getInt();
+      int start = from.position();
+      byte version = from.get();
+      int database = from.get() & 0xFF;
+      byte[] key = Varint.readBytes(from);
       if (CompressedBody.isAt(from)) {
-        var unusedBody = CompressedBody.decode(from);
+        var unused = CompressedBody.decode(from);
       } else {
         BodyCodec.skip(from);
       }
-      return decode(Arrays.copyOfRange(from.array(), start, from.position()));
+      boolean isIntact =
+          checksum == LogFrame.checksum(from.array(), start, from.position() - start);
+      return isIntact && version == VERSION ? new Key(database, key) : null;
     } catch (BufferUnderflowException | StoreException malformed) {
       return null;
     }
+  }
+
+  /** Copies the record that {@link #skip} has just passed. */
+  static BodyRecord copy(Key key, ByteCursor from, int start) {
+    byte[] bytes = Arrays.copyOfRange(from.array(), start, from.position());
+    return new BodyRecord(key, bytes, headerBytes(key));
   }
 
   private static int checksum(byte[] bytes, int end) {

@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
 public final class BodyEvacuator {
   private static final Logger LOG = LoggerFactory.getLogger(BodyEvacuator.class);
 
-  /** Heads that are read together. */
+  /** Heads that are read together. A thread waits for the log once for so many moves. */
   private static final int BATCH_BODIES = 256;
 
   /** Moves that are committed together. */
@@ -160,9 +160,10 @@ public final class BodyEvacuator {
 
     private boolean scan(Segment file, GarbageMarks marks, JobSteps steps) {
       List<Candidate> batch = new ArrayList<>();
+      byte[] buffer = new byte[(int) Math.min(BodyLog.PART_BYTES, file.bytes())];
       boolean isEmpty = true;
       for (long offset = 0; offset < file.bytes(); ) {
-        int passed = readPart(file, offset, marks, batch);
+        int passed = readPart(file, offset, buffer, marks, batch);
         if (passed == 0) {
           return bodies.has(file) && emptyListed(file, steps);
         }
@@ -180,17 +181,16 @@ public final class BodyEvacuator {
     }
 
     /** Adds the unmarked records at an offset to a batch. Returns the bytes passed; 0 at damage. */
-    private int readPart(Segment file, long offset, GarbageMarks marks, List<Candidate> batch) {
+    private int readPart(
+        Segment file, long offset, byte[] buffer, GarbageMarks marks, List<Candidate> batch) {
       try {
         return bodies.readPart(
             file,
             offset,
-            (record, position) -> {
-              Body body = record.at(position);
-              if (!marks.take(record.key(), body)) {
-                batch.add(new Candidate(record.key(), body, record));
-              }
-            });
+            buffer,
+            marks::take,
+            (record, position) ->
+                batch.add(new Candidate(record.key(), record.at(position), record)));
       } catch (StoreException e) {
         requireDamage(e);
         LOG.warn("the body log cannot be read at position {}", file.start() + offset, e);
@@ -254,13 +254,14 @@ public final class BodyEvacuator {
                 record,
                 recoder,
                 length -> leftBytes.addAndGet(-length));
-        if ((i + 1) % STEP_BODIES == 0 || i + 1 == batch.size()) {
-          commits.commitAndWait();
-          if (writer.isBehind()) {
-            writer.writeAll();
-          }
+        if ((i + 1) % STEP_BODIES == 0) {
+          commits.commitSoon();
           steps.pause();
         }
+      }
+      commits.commitAndWait();
+      if (writer.isBehind()) {
+        writer.writeAll();
       }
       return isEmpty && !mustStop();
     }

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** The files of a body log, which count for a {@link ControlledTable} as its family of bodies. */
 final class ControlledBodies implements BodyFiles {
@@ -64,13 +63,13 @@ final class ControlledBodies implements BodyFiles {
   }
 
   @Override
-  public byte @Nullable [] read(long start, long offset, int length) throws IOException {
+  public boolean read(long start, long offset, byte[] into, int length) throws IOException {
     if (start + offset <= badSector && badSector < start + offset + length) {
       throw new IOException("as the test demands");
     }
-    byte[] bytes = inner.read(start, offset, length);
+    boolean isRead = inner.read(start, offset, into, length);
     table.afterRead.accept(Family.BODIES);
-    return bytes;
+    return isRead;
   }
 
   @Override

@@ -293,11 +293,12 @@ public final class StoreCeilings {
     Overwrites load = new Overwrites(store, Math.min(rows, COLLECTED_ROWS), VALUE_BYTES);
     load.reachSteadyState();
     Job all = new Job(0, 0, 0);
-    for (int round = 0; round < COLLECTOR_ROUNDS; round++) {
+    for (int round = 0; round <= COLLECTOR_ROUNDS; round++) {
       load.prepareColdRound();
       delayHeads(store);
       store.table().afterRead = family -> delayIf(family == Family.BODIES);
-      all = all.plus(Job.of(() -> Math.round(load.collect() / load.bytesPerSession())));
+      Job job = Job.of(() -> Math.round(load.collect() / load.bytesPerSession()));
+      all = round == 0 ? all : all.plus(job); // in the first, Java compiles the parallel reads
       store.table().afterRowRead = key -> {};
     }
     printJob("collector, 0.2 ms per read", all, "writes");
