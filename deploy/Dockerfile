@@ -1,6 +1,6 @@
 # The Debian package in an image. After scripts/package:
 #
-#   docker build -f deploy/Dockerfile -t rondo:0.3.0 target
+#   docker build -f deploy/Dockerfile -t rondo:0.4.0 target
 #
 # Settings are options behind "server", or variables: RONDO_NODE_MEMORY is node-memory.
 FROM debian:trixie-slim

@@ -8,7 +8,7 @@
 name: rondo
 
 x-node: &node
-  image: rondo:0.3.0
+  image: rondo:0.4.0
   pull_policy: never
   environment:
     RONDO_SEEDS: node1:6379,node2:6379,node3:6379

@@ -106,7 +106,7 @@ spec:
             matchLabels: {app: rondo}
       containers:
         - name: rondo
-          image: rondo:0.3.0
+          image: rondo:0.4.0
           env:
             - name: RONDO_NODE_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
@@ -173,4 +173,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 50Gi}
-# Written by "scripts/chart generate" from deploy/chart: 8ba7c789a666ba46
+# Written by "scripts/chart generate" from deploy/chart: 8f95b526a684f9ab

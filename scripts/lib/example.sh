@@ -6,7 +6,7 @@
 #          java       the path of the java command (scripts/lib/java.sh sets it)
 
 # shellcheck disable=SC2154  # root and java are the sourcing script's
-example_jar="$root/examples/social/target/social-0.3.0.jar"
+example_jar="$root/examples/social/target/social-0.4.0.jar"
 
 build_example_if_needed() {
   if [[ ! -e "$example_jar" || -n "$(find "$root"/examples/social/{pom.xml,src/main} \

@@ -12,7 +12,7 @@ final class Ceilings {
   private static final double TOUCHED_ROWS_PER_SECOND = 460_000;
   private static final double SWEPT_ROWS_PER_SECOND = 38_000;
   private static final double PURGED_ROWS_PER_SECOND = 100_000;
-  private static final double COLLECTED_ROWS_PER_SECOND = 110_000;
+  private static final double COLLECTED_ROWS_PER_SECOND = 120_000;
 
   /** The CPU time for which a read holds its thread, beside the wait for the disk. */
   private static final double READ_THREAD_MICROS = 76;
@@ -24,8 +24,8 @@ final class Ceilings {
   private static final double SWEEP_MICROS_PER_MILLI = 62;
   private static final double COLLECT_MICROS_PER_MILLI = 7;
 
-  /** The collector's time is measured with so many threads; a node has one for every two CPUs. */
-  private static final int COLLECTOR_THREADS = 4;
+  /** The collector's time is measured with so many threads; a node has one fewer than CPUs. */
+  private static final int COLLECTOR_THREADS = 7;
 
   private Ceilings() {}
 
@@ -46,7 +46,7 @@ final class Ceilings {
     double collectMicros =
         (1e6 / COLLECTED_ROWS_PER_SECOND + COLLECT_MICROS_PER_MILLI * slower)
             * COLLECTOR_THREADS
-            / Math.max(1, Math.min(COLLECTOR_THREADS, machine.cores() / 2));
+            / Math.max(1, Math.min(COLLECTOR_THREADS, machine.cores() - 1));
     return List.of(
         new SizePlan.Use("log writer", writes / LOGGED_SETS_PER_SECOND),
         new SizePlan.Use("table writer", table),
