@@ -20,6 +20,7 @@ import picocli.CommandLine.Option;
             + " with other rates, clients and cluster sizes. Takes about six minutes.")
 final class PlanBenchmark extends Benchmark {
   private static final int SESSIONS = 50_000;
+  private static final double SUSTAINED_SHARE = 0.95;
 
   @Option(
       names = "--sizes",
@@ -160,6 +161,10 @@ final class PlanBenchmark extends Benchmark {
     Testbed.discard(cluster);
     List<Measured> rows = new ArrayList<>();
     for (Setup setup : setups) {
+      double reached = runs.of(setup, Result::throughput).median();
+      if (reached < SUSTAINED_SHARE * setup.rate()) {
+        throw new IOException("%s reached only %.0f requests per second".formatted(setup, reached));
+      }
       Sample micros = runs.of(setup, Result::cpuWithoutCompiler);
       long failures = runs.of(setup, Result::failures).sum();
       double compiler = runs.of(setup, PlanBenchmark::compilerShare).median();

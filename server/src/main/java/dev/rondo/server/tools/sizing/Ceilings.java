@@ -24,8 +24,8 @@ final class Ceilings {
   private static final double SWEEP_MICROS_PER_MILLI = 62;
   private static final double COLLECT_MICROS_PER_MILLI = 7;
 
-  /** The collector's time is measured with so many threads; a node has one fewer than CPUs. */
-  private static final int COLLECTOR_THREADS = 7;
+  /** So many threads nearly reach the collector's ceiling. A node has one fewer than CPUs. */
+  private static final int COLLECTOR_THREADS = 4;
 
   private Ceilings() {}
 

@@ -209,12 +209,15 @@ public record SizePlan(
         return plan;
       }
     }
+    boolean fitsWithClusterClients =
+        withNodes(MAX_NODES, load.withSetup(true, load.compressionRatio()), machine).isEnough();
     throw new IllegalArgumentException(
-        "%d nodes of %d CPUs are too few for this load; the limit: %s"
+        "%d nodes of %d CPUs are too few for this load; the limit: %s%s"
             .formatted(
                 MAX_NODES,
                 machine.cores(),
-                withNodes(MAX_NODES, load, machine).degraded().limit().resource()));
+                withNodes(MAX_NODES, load, machine).degraded().limit().resource(),
+                fitsWithClusterClients ? ". They suffice with clients in cluster mode" : ""));
   }
 
   /** The cost of a load on the given number of nodes. */

@@ -106,6 +106,14 @@ class PlanCommandTest {
     assertThat(nodes(LARGE + "--read-cost 5 --write-cost 10")).isLessThan(nodes(LARGE));
   }
 
+  @Test
+  void namesClusterClientsIfOnlyTheyFitTheLargestCluster() throws IOException {
+    String load = "--sessions 50m --reads 20m --writes 0 --disk-reads 0 " + costs(RUN);
+
+    assertThat(plan(2, load)).contains("They suffice with clients in cluster mode");
+    assertThat(plan(0, load + " --clients cluster")).contains("nodes in total");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "--cores 32, counts only 10 of a node's 32 CPUs",

@@ -54,7 +54,8 @@ class SizePlanTest {
     assertThat(SizePlan.of(load(500_000, 0, 0), MACHINE).nodes()).isEqualTo(one.nodes() - 1);
     assertThatThrownBy(() -> SizePlan.of(load(1e9, 0, 1), MACHINE))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("300 nodes of 4 CPUs are too few");
+        .hasMessageContaining("300 nodes of 4 CPUs are too few")
+        .hasMessageNotContaining("cluster mode");
   }
 
   @Test
