@@ -9,8 +9,8 @@ public final class BuiltInCosts {
   public static final String MACHINE = "two shared cores of an AMD EPYC";
 
   // Requests per second, and the CPU time of a request in microseconds, without the JIT compiler.
-  public static final Costs.Run RUN = run(10_000, 69);
-  public static final Costs.Run BUSY_RUN = run(20_000, 46);
+  public static final Costs.Run RUN = run(10_000, 54);
+  public static final Costs.Run BUSY_RUN = run(20_000, 37);
 
   public static final RateCurve CURVE = RateCurve.through(RUN, BUSY_RUN);
 

@@ -7,12 +7,12 @@ import java.util.List;
  * scripts/benchmark ceilings} in {@code docs/internals/CAPACITY.md}.
  */
 final class Ceilings {
-  private static final double LOGGED_SETS_PER_SECOND = 250_000;
+  private static final double LOGGED_SETS_PER_SECOND = 380_000;
   private static final double NEW_ROWS_PER_SECOND = 200_000;
-  private static final double TOUCHED_ROWS_PER_SECOND = 460_000;
-  private static final double SWEPT_ROWS_PER_SECOND = 38_000;
-  private static final double PURGED_ROWS_PER_SECOND = 100_000;
-  private static final double COLLECTED_ROWS_PER_SECOND = 120_000;
+  private static final double TOUCHED_ROWS_PER_SECOND = 450_000;
+  private static final double SWEPT_ROWS_PER_SECOND = 36_000;
+  private static final double PURGED_ROWS_PER_SECOND = 91_000;
+  private static final double COLLECTED_ROWS_PER_SECOND = 130_000;
 
   /** The CPU time for which a read holds its thread, beside the wait for the disk. */
   private static final double READ_THREAD_MICROS = 76;
