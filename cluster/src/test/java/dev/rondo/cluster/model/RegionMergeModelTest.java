@@ -182,7 +182,8 @@ final class RegionMergeModelTest {
       while (!streamed.inFlight.isEmpty()) {
         streamed.receive(streamed.inFlight.get(0).to());
       }
-      assertThat(streamed.rows[0].merge(streamed.rows[1]).version())
+      Entry exchanged = streamed.rows[0].merge(streamed.rows[1]);
+      assertThat(exchanged.version())
           .as(history)
           .isEqualTo(streamed.rows[1].merge(streamed.rows[0]).version());
       for (Entry row : List.of(streamed.rows[0], streamed.rows[1], rows[0].merge(rows[1]))) {
@@ -196,8 +197,12 @@ final class RegionMergeModelTest {
           // a new key takes the TTL of a concurrent one that is live, and of no other
           boolean joinsLiveKey =
               createdMillis <= renewedUntilMillis && (!wasDeleted || (wasUpdated && !isFinal));
+          // if that TTL has freed it before a deletion arrives, the other region sends it back
+          boolean returns =
+              joinsLiveKey && row.version().isContested() && exchanged.isLive(nowMillis);
           assertThat(
                   row.isLive(nowMillis)
+                      || returns
                       || (joinsLiveKey && row.expireAtMillis() == renewedUntilMillis))
               .as(history + "a new key")
               .isTrue();

@@ -3,6 +3,7 @@ package dev.rondo.cluster.model;
 import dev.rondo.storage.bytes.SplitMix;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.LeaseActors;
+import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class SettlingModel implements Search.Model<SettlingModel.State> {
   private static final int REPLICAS = 3;
   private static final long LEASE = LeaseActors.ofCluster(1);
-  private static final Copy NONE = new Copy(VectorClock.EMPTY, List.of());
+  private static final Copy NONE = new Copy(RowVersion.EMPTY, List.of());
 
   /** What the round needs. */
   enum Condition {
@@ -32,26 +33,30 @@ final class SettlingModel implements Search.Model<SettlingModel.State> {
     SECOND_COMPARISON
   }
 
-  /** A row; a tombstone if it has a clock and no elements. */
-  record Copy(VectorClock clock, List<Dot> elements) {
+  /**
+   * A row; a tombstone if it has a version and no elements. A plain clock would not do: after a
+   * failed leased write, only their variants tell two rows with the same writes apart.
+   */
+  record Copy(RowVersion version, List<Dot> elements) {
     Copy merge(Copy other) {
-      if (clock.covers(other.clock) || other.clock.covers(clock)) {
-        return clock.covers(other.clock) ? this : other;
+      if (version.covers(other.version) || other.version.covers(version)) {
+        return version.covers(other.version) ? this : other;
       }
       return new Copy(
-          clock.merge(other.clock),
+          version.merge(other.version),
           Stream.concat(survivors(other), other.survivors(this)).distinct().toList());
     }
 
     private Stream<Dot> survivors(Copy other) {
       return elements.stream()
-          .filter(dot -> other.elements.contains(dot) || !other.clock.includes(dot));
+          .filter(dot -> other.elements.contains(dot) || !other.version.includes(dot, version));
     }
 
     long fingerprint() {
       long hash = elements.stream().mapToLong(dot -> SplitMix.mix(dot.counter())).sum();
-      for (int i = 0; i < clock.size(); i++) {
-        hash = SplitMix.mix(SplitMix.mix(hash ^ clock.actor(i)) ^ clock.counter(i));
+      VectorClock counters = version.counters();
+      for (int i = 0; i < counters.size(); i++) {
+        hash = SplitMix.mix(SplitMix.mix(hash ^ counters.actor(i)) ^ counters.counter(i));
       }
       return hash;
     }
@@ -97,7 +102,7 @@ final class SettlingModel implements Search.Model<SettlingModel.State> {
 
   @Override
   public State start() {
-    Copy first = new Copy(VectorClock.EMPTY.advance(LEASE, 2), List.of(new Dot(LEASE, 2, 2)));
+    Copy first = new Copy(RowVersion.EMPTY.advance(LEASE, 2), List.of(new Dot(LEASE, 2, 2)));
     return new State(List.of(first, first, first), 1, 0, 0, null, VectorClock.EMPTY);
   }
 
@@ -126,12 +131,12 @@ final class SettlingModel implements Search.Model<SettlingModel.State> {
     int writes = state.writes + 1;
     for (long actor : new long[] {LEASE, replica + 1}) {
       Dot dot = new Dot(actor, 2L * writes, 2L * writes);
-      VectorClock clock = before.clock.advance(actor, dot.counter());
+      RowVersion version = before.version.advance(actor, dot.counter());
       Stream<Dot> kept = actor == LEASE ? Stream.empty() : before.elements.stream();
       for (List<Dot> elements :
           List.of(List.<Dot>of(), Stream.concat(kept, Stream.of(dot)).toList())) {
         steps.add(
-            state.with(replica, new Copy(clock, elements), writes, state.purged),
+            state.with(replica, new Copy(version, elements), writes, state.purged),
             "%d makes a %s %s",
             replica,
             actor == LEASE ? "leased" : "weak",
@@ -154,8 +159,9 @@ final class SettlingModel implements Search.Model<SettlingModel.State> {
     if (isSettled(state)
         && copy.elements.isEmpty()
         && !copy.equals(NONE)
-        && copy.clock.latest() <= state.promisedUpTo) {
-      steps.add(state.with(replica, NONE, state.writes, copy.clock), "%d purges", replica);
+        && copy.version.latest() <= state.promisedUpTo) {
+      VectorClock purged = copy.version.clock();
+      steps.add(state.with(replica, NONE, state.writes, purged), "%d purges", replica);
     }
   }
 
@@ -164,13 +170,13 @@ final class SettlingModel implements Search.Model<SettlingModel.State> {
     int peer = peers.get(state.compared);
     if (state.leaders == null) {
       steps.add(state.inRound(upTo, state.compared, state.copies.get(0)), "0 reads its row");
-    } else if (allowsSettling(state.leaders.clock, state.copies.get(peer).clock, upTo)) {
+    } else if (allowsSettling(state.leaders.version, state.copies.get(peer).version, upTo)) {
       steps.add(state.inRound(upTo, state.compared + 1, null), "0 finds %d equal", peer);
     }
   }
 
-  private boolean allowsSettling(VectorClock mine, VectorClock theirs, long upTo) {
-    if (mine.equals(theirs) || mine.differsOnlyAfter(upTo, theirs)) {
+  private boolean allowsSettling(RowVersion mine, RowVersion theirs, long upTo) {
+    if (mine.equals(theirs) || mine.clock().differsOnlyAfter(upTo, theirs.clock())) {
       return true;
     }
     boolean isMineRecent = mine.latest() > upTo;
@@ -192,7 +198,7 @@ final class SettlingModel implements Search.Model<SettlingModel.State> {
   public long fingerprint(State state) {
     long hash = SplitMix.mix(state.writes | state.promisedUpTo << 8 | (long) state.compared << 16);
     hash = SplitMix.mix(hash ^ (state.leaders == null ? 1 : state.leaders.fingerprint()));
-    hash = SplitMix.mix(hash ^ new Copy(state.purged, List.of()).fingerprint());
+    hash = SplitMix.mix(hash ^ new Copy(RowVersion.of(state.purged), List.of()).fingerprint());
     for (Copy copy : state.copies) {
       hash = SplitMix.mix(hash ^ copy.fingerprint());
     }
