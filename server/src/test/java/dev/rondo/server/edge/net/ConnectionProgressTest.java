@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
  */
 final class ConnectionProgressTest {
   private static final long UNLIMITED = 1L << 40;
+  private static final int MAX_REQUESTS = 60;
   private static final String PUSH = "+pushed\r\n";
 
   @Test
@@ -76,6 +77,10 @@ final class ConnectionProgressTest {
 
       peers.forEach(peer -> peer.client.leave());
       fairRound();
+      // a connection outlives its client until the received requests have run
+      for (int round = 0; round < MAX_REQUESTS && !net.sessions.all().isEmpty(); round++) {
+        fairRound();
+      }
       holdForeignMemory(0, 0);
       assertThat(net.memory.heldBytes()).as("network memory").isZero();
       assertThat(net.waitingMemory.heldBytes()).as("waiting memory").isZero();
@@ -177,7 +182,7 @@ final class ConnectionProgressTest {
       sendsAllFirst = random.nextBoolean();
       maxPacketBytes = 4096 << random.nextInt(5);
       halfCloses = random.nextInt(3) == 0;
-      for (int i = random.nextInt(1, 60); i > 0; i--) {
+      for (int i = random.nextInt(1, MAX_REQUESTS); i > 0; i--) {
         addRequest();
       }
       switch (random.nextInt(8)) {

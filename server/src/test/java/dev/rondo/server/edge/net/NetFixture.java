@@ -327,8 +327,10 @@ final class NetFixture implements AutoCloseable {
     }
 
     /** Closes the connection from its end. */
+    /** Closing an embedded channel itself would cancel the timers, which a real loop keeps. */
     void leave() {
-      channel.close().syncUninterruptibly();
+      channel.pipeline().close().syncUninterruptibly();
+      channel.runPendingTasks();
     }
 
     boolean isOpen() {
