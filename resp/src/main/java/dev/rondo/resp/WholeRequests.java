@@ -11,7 +11,7 @@ final class WholeRequests {
   private static final int LINE_END_BYTES = 2;
   private static final int NO_HEADER = -1;
 
-  /** A header is its number, and then in so many bits the length of its line. */
+  /** How many low bits of a parsed header are its line's length; the others are its number. */
   private static final int LINE_BITS = 4;
 
   private WholeRequests() {}

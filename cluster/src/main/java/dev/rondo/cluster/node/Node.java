@@ -329,7 +329,7 @@ public final class Node {
     return data.cluster.leases;
   }
 
-  /** The same in the scope of a level. */
+  /** This node's leases in the scope of a level. */
   public Leases leases(Level level) {
     return core.state.scopeOf(level).region() == 0 ? data.cluster.leases : data.region.leases;
   }

@@ -81,7 +81,7 @@ final class NodeState extends LeasedState {
     return level.isLocal() && regions().exist() ? region : this;
   }
 
-  /** That includes the transactions of a region that has no leases any more. */
+  /** The cluster's scope also decides the transactions of a region that has no leases any more. */
   @Override
   public boolean decides(int number) {
     return number == 0 || regions().find(each -> each.number() == number) == null;

@@ -32,7 +32,7 @@ final class RegionLink {
   private final WriteService.Importer here;
   private final ReplicaQueues queues;
 
-  /** Those that leave with the next task of an event loop. */
+  /** The shipments that leave with the next task of an event loop. */
   @GuardedBy("this")
   private List<Shipment> waiting = new ArrayList<>();
 

@@ -34,11 +34,11 @@ public final class HybridTime implements InstantSource {
   private static final long MAX_WAIT_MILLIS = 1000;
 
   /**
-   * While it leads, hybrid time loses one millisecond in so many, until the clock has caught up.
+   * While it leads, hybrid time loses one of this many milliseconds, until the clock catches up.
    */
   private static final long SLOWDOWN = 16;
 
-  /** The next bound is saved so long before the present one is reached. */
+  /** How long before the present bound is reached the next one is saved. */
   private static final long RENEWAL_MILLIS = 5000;
 
   /** A hybrid time that was ahead of the clock, and when that was on the monotonic clock. */
@@ -56,7 +56,7 @@ public final class HybridTime implements InstantSource {
   private final Store store;
   private final long startedNanos;
 
-  /** That of the last run; null if there is none. */
+  /** The bound that the last run has saved; null if there is none. */
   private final @Nullable TimeBound former;
 
   /** Where hybrid time starts while the clock is not agreed; null to trust the clock. */

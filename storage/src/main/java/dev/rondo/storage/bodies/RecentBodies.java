@@ -27,7 +27,7 @@ public final class RecentBodies {
     return count.get();
   }
 
-  /** Those that were added since a {@link #count}, as far as they are kept; the latest first. */
+  /** The writes since a {@link #count}, as far as they are kept; the latest first. */
   public List<Write> since(long earlierCount) {
     long end = count.get();
     return LongStream.rangeClosed(1, Math.min(CAPACITY, end - earlierCount))

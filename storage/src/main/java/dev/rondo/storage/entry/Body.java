@@ -57,7 +57,7 @@ public record Body(
     return logged(position, recordBytes, NO_DICTIONARY, 0);
   }
 
-  /** The same for a body that may be compressed. */
+  /** A new body in the body log, which may be compressed. */
   public static Body logged(long position, int recordBytes, int dictionary, int savedBytes) {
     return new Body(position, recordBytes, dictionary, savedBytes, false, Patch.NONE);
   }

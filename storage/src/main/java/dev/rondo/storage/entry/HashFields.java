@@ -77,7 +77,7 @@ public final class HashFields {
     return offset(stored, 0, stored.length);
   }
 
-  /** The same for an element's latest value; counted from its {@link SingleElement#offset}. */
+  /** Where a field's latest value begins, counted from its {@link SingleElement#offset}. */
   public static int offset(SingleElement field) {
     return offset(field.array(), field.offset(), field.length());
   }

@@ -81,7 +81,7 @@ public abstract sealed class MapElements implements Elements
     return weightBytes() <= MAX_COPIED_BYTES;
   }
 
-  /** Fails with TOO_LARGE if so many bytes of a collection are too many. */
+  /** Fails with TOO_LARGE if a collection of this size is too large to be copied into memory. */
   public static void requireFitsMemory(long bytes) {
     if (bytes > MAX_COPIED_BYTES) {
       throw StoreException.tooLarge(

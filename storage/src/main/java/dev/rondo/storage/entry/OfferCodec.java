@@ -30,7 +30,7 @@ public final class OfferCodec {
     return bytes.length > 0 && bytes[0] == OFFER;
   }
 
-  /** The same for the remaining bytes of a cursor, which is not moved. */
+  /** Whether the remaining bytes of a cursor are an offer. The cursor is not moved. */
   public static boolean isOffer(ByteCursor bytes) {
     return bytes.hasRemaining() && bytes.array()[bytes.position()] == OFFER;
   }

@@ -30,7 +30,7 @@ public final class RangeDifference {
   /** The memory of a changed element besides its bytes. */
   private static final int ELEMENT_BYTES = 280;
 
-  /** The same in a tree ordered by hashes, where most changed elements need a new page. */
+  /** The memory of a changed element in a tree ordered by hashes, where most need a new page. */
   private static final int SCATTERED_ELEMENT_BYTES = 2048;
 
   private final Entry mine;

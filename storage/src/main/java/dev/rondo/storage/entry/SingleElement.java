@@ -89,7 +89,7 @@ public final class SingleElement implements Elements {
     return isBorrowed() ? of(dot(0), value(0)) : this;
   }
 
-  /** The first so many siblings of two arrays, which are ordered with the latest one first. */
+  /** The first {@code count} siblings of two arrays, which have the latest one first. */
   static SingleElement ofOrdered(Dot[] dots, byte[][] values, int count) {
     SingleElement element = null;
     for (int i = count - 1; i >= 0; i--) {

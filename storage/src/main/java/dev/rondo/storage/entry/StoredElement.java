@@ -84,7 +84,7 @@ final class StoredElement {
     return decode(ByteCursor.wrap(bytes));
   }
 
-  /** The same for the rest of a buffer. */
+  /** Decodes an element from the rest of a buffer. */
   static SingleElement decode(ByteCursor from) {
     try {
       int siblings = Varint.readCount(from, MIN_SIBLING_BYTES);

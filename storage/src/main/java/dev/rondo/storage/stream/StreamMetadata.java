@@ -17,7 +17,7 @@ import dev.rondo.storage.bytes.ByteCursor;
 public record StreamMetadata(StreamId lastId, long entriesAdded, StreamId maxDeletedId) {
   private static final int BYTES = 2 * StreamId.BYTES + Long.BYTES;
 
-  /** Those of a stream that never had an entry. */
+  /** The metadata of a stream that never had an entry. */
   public static final StreamMetadata NONE = new StreamMetadata(StreamId.MIN, 0, StreamId.MIN);
 
   /**

@@ -41,7 +41,7 @@ final class ServedConnection implements Wire.Owner {
   private final Lateness lateness = new Lateness();
   private final long openedMillis;
 
-  /** That of the event loop that serves the connection. */
+  /** The commit gate of the event loop that serves the connection. */
   private CommitGate gate;
 
   private boolean paused;

@@ -12,7 +12,7 @@ final class LeafChunks {
   /** The approximate number of rows that are read, sent and compared at a time. */
   static final int CHUNK_ROWS = 512;
 
-  /** The same for the first chunk. Most leaves are short, and a scan does not end with its leaf. */
+  /** The rows of the first chunk. Most leaves are short, and a scan does not end with its leaf. */
   private static final int FIRST_CHUNK_ROWS = 32;
 
   private final Store store;

@@ -19,7 +19,7 @@ enum RepairAction {
   DROP_THEIRS,
   /** This node recovers, and its row was flushed or purged meanwhile: see {@link PullRule}. */
   DISCARD,
-  /** The same, and the key was written again. */
+  /** This node recovers, and its row was flushed or purged, but the key was written again. */
   REPLACE;
 
   /**

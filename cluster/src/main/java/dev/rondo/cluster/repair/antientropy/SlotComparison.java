@@ -34,7 +34,7 @@ final class SlotComparison {
   /** How many keys are repaired at once. */
   private static final int WIDTH = 16;
 
-  /** The same for a {@link SlotSync}, which compares many slots at once. */
+  /** How many keys are repaired at once in a {@link SlotSync}, which compares many slots. */
   private static final int SYNC_WIDTH = 4;
 
   private final RepairParts parts;

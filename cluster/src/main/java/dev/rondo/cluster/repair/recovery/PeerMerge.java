@@ -23,7 +23,7 @@ final class PeerMerge {
     }
   }
 
-  /** Those of the slots that both have which are not merged yet. */
+  /** The slots that both nodes have, and that are not merged yet. */
   BitSet missing(BitSet shared) {
     BitSet missing = (BitSet) shared.clone();
     missing.andNot(merged);

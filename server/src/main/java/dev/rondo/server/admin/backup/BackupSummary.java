@@ -39,7 +39,7 @@ public record BackupSummary(
     return new BackupSummary(VERSION, nodes, bytes, keys, null);
   }
 
-  /** The same for a backup of one data centre. */
+  /** This summary for a backup of one data centre. */
   public BackupSummary limitedTo(String region) {
     return new BackupSummary(REGIONAL_VERSION, nodes, bytes, keys, region);
   }
@@ -49,7 +49,7 @@ public record BackupSummary(
     return shortfall(keys, found);
   }
 
-  /** The same for the cluster's number of keys, which is null if it is unknown. */
+  /** A warning if far fewer keys were found than the cluster had, which is null if unknown. */
   public static Optional<String> shortfall(@Nullable Long keys, long found) {
     return keys == null || found >= keys - keys / 10 - COUNT_TOLERANCE
         ? Optional.empty()

@@ -301,7 +301,7 @@ public final class ClusterCommands {
     return call.session().connection().isEncrypted() ? now().forEncryptedClients() : now();
   }
 
-  /** The same with the direct ports. Rondo's own subcommands serve tools, which need the others. */
+  /** The cluster with its direct ports. Rondo's own subcommands give tools the other ports. */
   private SlotMap slotMap(Invocation call) {
     return new SlotMap(now(), call.session().connection().isEncrypted());
   }

@@ -183,7 +183,7 @@ public final class QueuedTransaction {
     return batch;
   }
 
-  /** Whether a batch may end after so many commands. */
+  /** Whether a batch may end after its first {@code count} commands. */
   public boolean mayEndAfter(int count) {
     return count > 0 && boundaries.get(count);
   }

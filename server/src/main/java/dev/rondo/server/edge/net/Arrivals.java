@@ -19,7 +19,7 @@ final class Arrivals {
 
   private record Piece(long end, long nanos) {}
 
-  /** Those of the connection's present event loop. */
+  /** The waiting times of the requests on the connection's present event loop. */
   private final Supplier<RequestWaits> waits;
 
   private final Deque<Piece> pieces = new ArrayDeque<>(0);
