@@ -24,9 +24,9 @@ import java.util.function.BiConsumer;
  * coordinator of the key's slot publishes it.
  *
  * <p>A node that becomes the coordinator publishes the expiries since then and from the {@value
- * #OVERLAP_MILLIS} ms before, when the previous one may already have failed unnoticed. So expiries
- * that the previous one published in its last second are published twice. After the failure of a
- * node it also publishes those that any node may have postponed. For this, every node remembers the
+ * #OVERLAP_MILLIS} ms before, when the previous one may already have stopped. So the last expiries
+ * of the previous one are published twice. After the failure of a node the overlap is longer, and
+ * includes the expiries that any node may have postponed. For this, every node remembers the
  * expiries that it left to others, until they can be neither.
  *
  * <p>An expired entry may return from a replica that noticed the expiry later, and expire again. So
@@ -34,7 +34,13 @@ import java.util.function.BiConsumer;
  */
 final class ClusterExpiryPublisher implements ExpiryPublisher {
   /** The time before a takeover whose expiries are published again. */
-  static final long OVERLAP_MILLIS = 1000;
+  private static final long OVERLAP_MILLIS = 1000;
+
+  /**
+   * Replaces {@link #OVERLAP_MILLIS} after a failure. It covers the failed node's last sweep, the
+   * detection, which takes seconds if its heartbeats were irregular, and a tick.
+   */
+  static final long FAILURE_OVERLAP_MILLIS = 4000;
 
   /** How long published expiries are remembered at least, unless there are too many. */
   static final long MEMORY_MILLIS = 60_000;
@@ -136,7 +142,8 @@ final class ClusterExpiryPublisher implements ExpiryPublisher {
       postponedSinceMillis.removeFirst();
     }
     long recentMillis = clock.millis() - OVERLAP_MILLIS;
-    long unpublishedMillis = Math.min(recentMillis, Collections.min(postponedSinceMillis));
+    long unpublishedMillis =
+        Math.min(clock.millis() - FAILURE_OVERLAP_MILLIS, Collections.min(postponedSinceMillis));
     ofOthers.takeWhile(
         oldest -> oldest.ended().endMillis() < unpublishedMillis - OVERLAP_MILLIS,
         Integer.MAX_VALUE);

@@ -123,19 +123,28 @@ final class ClusterExpiryPublisherTest {
   @Test
   void successorPublishesRecentExpiries() {
     tick();
-    turns.publishesHere(key("long ago"), ended(now - ClusterExpiryPublisher.OVERLAP_MILLIS - 1));
-    turns.publishesHere(key("just now"), ended(now - ClusterExpiryPublisher.OVERLAP_MILLIS));
+    long since = now - ClusterExpiryPublisher.FAILURE_OVERLAP_MILLIS;
+    turns.publishesHere(key("long ago"), ended(since - 1));
+    turns.publishesHere(key("just now"), ended(since));
     takeOver();
     assertThat(toldLater).containsExactly(key("just now"));
-    assertThat(
-            turns.publishesHere(
-                key("just now"), ended(now - ClusterExpiryPublisher.OVERLAP_MILLIS)))
-        .isFalse();
-    assertThat(
-            turns.publishesHere(
-                key("older"), ended(now - ClusterExpiryPublisher.OVERLAP_MILLIS - 1)))
-        .isFalse();
+    assertThat(turns.publishesHere(key("just now"), ended(since))).isFalse();
+    assertThat(turns.publishesHere(key("older"), ended(since - 1))).isFalse();
     assertThat(turns.publishesHere(key("newer"), ended(now))).isTrue();
+  }
+
+  @Test
+  void successorPublishesExpiryAlthoughTheFailureIsDetectedLate() {
+    tick();
+    turns.publishesHere(KEY, ended(now));
+    for (int i = 0; i < 12; i++) {
+      now += 250;
+      tick();
+    }
+
+    takeOver();
+
+    assertThat(toldLater).containsExactly(KEY);
   }
 
   private void postponeForTenMinutes() {
