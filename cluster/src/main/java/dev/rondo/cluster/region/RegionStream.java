@@ -285,7 +285,10 @@ final class RegionStream {
    * If the rest of the region is there, the item would block the plan that restores its majority.
    */
   private synchronized void lacksMajority(Item item) {
-    end(item, liveNodes > 0 && now() - liveSinceMillis > STEADY_MILLIS);
+    // the majority may have been lost after the last tick has counted the live nodes
+    boolean isSteady =
+        state.live(region.nodes()).size() == liveNodes && now() - liveSinceMillis > STEADY_MILLIS;
+    end(item, liveNodes > 0 && isSteady);
   }
 
   /** Drops the item if writes have been failing for longer than a limit. */

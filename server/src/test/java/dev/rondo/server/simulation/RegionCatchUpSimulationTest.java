@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.network.transport.MessageCodec;
 import dev.rondo.cluster.network.transport.ReadMessages;
+import dev.rondo.cluster.network.transport.RegionMessages;
 import dev.rondo.cluster.network.transport.RelayMessages;
 import dev.rondo.cluster.region.RegionLag;
 import dev.rondo.cluster.simulation.Seeds;
@@ -71,6 +72,35 @@ final class RegionCatchUpSimulationTest {
           victim.start();
           simulation.runFor(Duration.ofSeconds(2));
           awaitLag(cluster, cluster.running(), 15);
+        });
+  }
+
+  /** A dropped write would cost a comparison of all its sender's slots. */
+  @Test
+  void shortOutageDropsNoWrite() {
+    Seeds.run(
+        Seeds.count(2, 8),
+        simulation -> {
+          SimCluster cluster = regions(simulation, "east", "west");
+          RenewedSessions sessions = new RenewedSessions(cluster, "east");
+          simulation.runFor(Duration.ofSeconds(11)); // the number of live nodes is steady
+          AtomicLong reportedDrops = new AtomicLong();
+          cluster.network.addTap(
+              (from, to, connection, message) -> {
+                if (message instanceof RegionMessages.Report report
+                    && report.ofRegion().hasDropped()) {
+                  reportedDrops.incrementAndGet();
+                }
+              });
+
+          isolate(cluster, "west");
+          IntStream.range(0, 20).forEach(user -> sessions.startRenewals());
+          simulation.runFor(Duration.ofSeconds(3));
+          sessions.stop();
+          cluster.network.heal();
+          awaitLag(cluster, cluster.present(), 15);
+
+          assertThat(reportedDrops).hasValue(0);
         });
   }
 
