@@ -186,7 +186,10 @@ final class RegionMergeModelTest {
       assertThat(exchanged.version())
           .as(history)
           .isEqualTo(streamed.rows[1].merge(streamed.rows[0]).version());
-      for (Entry row : List.of(streamed.rows[0], streamed.rows[1], rows[0].merge(rows[1]))) {
+      List<Entry> results = List.of(streamed.rows[0], streamed.rows[1], rows[0].merge(rows[1]));
+      for (int i = 0; i < results.size(); i++) {
+        Entry row = results.get(i);
+        boolean isStreamed = i < streamed.rows.length;
         if (isActive || wasDeleted) {
           assertThat(hasUser(row)).as(history + "the login").isEqualTo(isActive);
         }
@@ -197,9 +200,12 @@ final class RegionMergeModelTest {
           // a new key takes the TTL of a concurrent one that is live, and of no other
           boolean joinsLiveKey =
               createdMillis <= renewedUntilMillis && (!wasDeleted || (wasUpdated && !isFinal));
-          // if that TTL has freed it before a deletion arrives, the other region sends it back
+          // the other region sends a contested row back if it expires before a deletion arrives
           boolean returns =
-              joinsLiveKey && row.version().isContested() && exchanged.isLive(nowMillis);
+              isStreamed
+                  && joinsLiveKey
+                  && row.version().isContested()
+                  && exchanged.isLive(nowMillis);
           assertThat(
                   row.isLive(nowMillis)
                       || returns
