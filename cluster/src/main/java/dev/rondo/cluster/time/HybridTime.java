@@ -38,7 +38,7 @@ public final class HybridTime implements InstantSource {
    */
   private static final long SLOWDOWN = 16;
 
-  /** How long before the present bound is reached the next one is saved. */
+  /** The next bound is saved this long before hybrid time reaches the present one. */
   private static final long RENEWAL_MILLIS = 5000;
 
   /** A hybrid time that was ahead of the clock, and when that was on the monotonic clock. */

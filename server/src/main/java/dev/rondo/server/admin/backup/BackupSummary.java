@@ -49,7 +49,11 @@ public record BackupSummary(
     return shortfall(keys, found);
   }
 
-  /** A warning if far fewer keys were found than the cluster had, which is null if unknown. */
+  /**
+   * A warning if far fewer keys were found than the cluster had.
+   *
+   * @param keys the cluster's number of keys; null if it is unknown
+   */
   public static Optional<String> shortfall(@Nullable Long keys, long found) {
     return keys == null || found >= keys - keys / 10 - COUNT_TOLERANCE
         ? Optional.empty()

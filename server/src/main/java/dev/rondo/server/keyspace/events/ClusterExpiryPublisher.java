@@ -25,7 +25,7 @@ import java.util.function.BiConsumer;
  *
  * <p>A node that becomes the coordinator publishes the expiries since then and from the {@value
  * #OVERLAP_MILLIS} ms before, when the previous one may already have stopped. So the last expiries
- * of the previous one are published twice. After the failure of a node the overlap is longer, and
+ * of the previous one are published twice. After a node fails or stops, the overlap is longer, and
  * includes the expiries that any node may have postponed. For this, every node remembers the
  * expiries that it left to others, until they can be neither.
  *
@@ -37,8 +37,8 @@ final class ClusterExpiryPublisher implements ExpiryPublisher {
   private static final long OVERLAP_MILLIS = 1000;
 
   /**
-   * Replaces {@link #OVERLAP_MILLIS} after a failure. It covers the failed node's last sweep, the
-   * detection, which takes seconds if its heartbeats were irregular, and a tick.
+   * Replaces {@link #OVERLAP_MILLIS} when a node has gone. It covers a failed node's last sweep,
+   * the detection, which takes seconds if its heartbeats were irregular, and a tick.
    */
   static final long FAILURE_OVERLAP_MILLIS = 4000;
 

@@ -326,8 +326,10 @@ final class NetFixture implements AutoCloseable {
       channel.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
     }
 
-    /** Closes the connection from its end. */
-    /** Closing an embedded channel itself would cancel the timers, which a real loop keeps. */
+    /**
+     * Closes the connection from the client's end. Closing the embedded channel itself would cancel
+     * the timers, which a real event loop keeps.
+     */
     void leave() {
       channel.pipeline().close().syncUninterruptibly();
       channel.runPendingTasks();
