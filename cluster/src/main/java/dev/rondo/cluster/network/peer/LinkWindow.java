@@ -12,9 +12,7 @@ import java.util.Deque;
  * Thread-safe.
  */
 public final class LinkWindow {
-  /** Small, because each node has its own windows, and all nodes of a region share the link. */
-  private static final long MIN_BYTES = 8 << 10;
-
+  private static final long MIN_BYTES = 32 << 10;
   private static final long QUEUE_MILLIS = 200;
 
   private record Confirmed(long millis, long bytes) {}

@@ -9,8 +9,8 @@ class LinkWindowTest {
 
   @Test
   void beginsSmall() {
-    assertThat(window.hasRoom(8000, 0)).isTrue();
-    assertThat(window.hasRoom(9000, 0)).isFalse();
+    assertThat(window.hasRoom(30_000, 0)).isTrue();
+    assertThat(window.hasRoom(40_000, 0)).isFalse();
   }
 
   @Test
