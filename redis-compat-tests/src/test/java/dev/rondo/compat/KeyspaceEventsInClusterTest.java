@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -85,17 +84,21 @@ class KeyspaceEventsInClusterTest {
             .boxed()
             .collect(Collectors.toMap(i -> "expired " + prefix + i, i -> 1L));
     Awaitility.await()
-        .atMost(LIMIT)
-        .until(() -> Stream.of(collectors).allMatch(each -> each.counts().size() == KEYS));
-    Awaitility.await()
         .during(GRACE)
         .pollInterval(Duration.ofMillis(250))
         .atMost(LIMIT)
         .untilAsserted(
             () -> {
               for (EventCollector collector : collectors) {
-                assertThat(collector.counts()).isEqualTo(once);
+                assertThat(counts(collector, prefix)).containsExactlyInAnyOrderEntriesOf(once);
               }
             });
+  }
+
+  /** Omits the keys of earlier tests, because a failover repeats the last seconds' expiries. */
+  private static Map<String, Long> counts(EventCollector collector, String prefix) {
+    return collector.counts().entrySet().stream()
+        .filter(event -> event.getKey().matches("\\w+ " + prefix + "\\d+"))
+        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 }
