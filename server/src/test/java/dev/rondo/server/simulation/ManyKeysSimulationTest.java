@@ -180,7 +180,8 @@ final class ManyKeysSimulationTest {
               .member(0)
               .connect(Witness.NONE, Level.Named.QUORUM)
               .send(List.of("DEL " + forKeys("k%d")), answer::complete);
-          simulation.runFor(Duration.ofMillis(250)); // its first write intents follow soon
+          // in the middle of the second in which a move makes a leaseholder refuse a part
+          simulation.runFor(Duration.ofMillis(800));
           cluster.member(1).node().shares().drain(() -> {});
           simulation.runUntil("the answer", Duration.ofSeconds(20), answer::isDone);
 
