@@ -29,6 +29,7 @@ final class ClusterExpiryPublisherTest {
 
   private long postponedSinceMillis = Long.MAX_VALUE;
   private final Set<NodeId> gone = new HashSet<>();
+  private boolean hasFormerShare = true;
   private long now = 1_000_000;
   private final ClusterExpiryPublisher turns =
       new ClusterExpiryPublisher(new View(), () -> Instant.ofEpochMilli(now), MAX_BYTES);
@@ -64,6 +65,11 @@ final class ClusterExpiryPublisherTest {
     @Override
     public boolean isCaughtUp(NodeId node) {
       return true;
+    }
+
+    @Override
+    public boolean accepts(NodeId node, int slot) {
+      return hasFormerShare || !node.equals(FORMER);
     }
 
     @Override
@@ -145,6 +151,18 @@ final class ClusterExpiryPublisherTest {
     takeOver();
 
     assertThat(toldLater).containsExactly(KEY);
+  }
+
+  @Test
+  void successorOfARunningNodeRepeatsOnlyTheLastSecond() {
+    tick();
+    turns.publishesHere(key("earlier"), ended(now - 1001));
+    turns.publishesHere(key("last second"), ended(now - 1000));
+
+    hasFormerShare = false;
+    tick();
+
+    assertThat(toldLater).containsExactly(key("last second"));
   }
 
   private void postponeForTenMinutes() {
