@@ -10,6 +10,7 @@ import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.concurrent.CompletableFuture;
@@ -157,6 +158,21 @@ final class ManyKeysSimulationTest {
               .isEqualTo(isCommitted ? "" + KEYS : "0");
           s.endFaults();
           s.checkNoIntentStays();
+        });
+  }
+
+  @Test
+  void longPipelineOfImmediateRepliesNeedsNoDeepStack() {
+    scenes(
+        s -> {
+          List<String> lines = new ArrayList<>(List.of("MULTI"));
+          lines.addAll(Collections.nCopies(KEYS, "GET k"));
+          lines.add("DISCARD");
+          CompletableFuture<Answer> last = new CompletableFuture<>();
+          s.a.connect(Witness.NONE, Level.Named.QUORUM).send(lines, last::complete);
+          s.pass(1000);
+
+          assertThat(last.thenApply(Answer::text)).isCompletedWithValue("OK");
         });
   }
 

@@ -43,6 +43,9 @@ final class SimConnection implements ClientConnection {
   private final Queue<Request> unsent = new ArrayDeque<>();
   private final List<Request> open = new ArrayList<>();
 
+  /** As in a real connection, an immediate reply does not start the next request recursively. */
+  private boolean isDispatching;
+
   private final class Request implements ReplyTarget {
     final Command command;
     final Consumer<Answer> answered;
@@ -121,17 +124,24 @@ final class SimConnection implements ClientConnection {
     execute(
         () -> {
           order.startQueued((command, isOldest) -> true);
-          while (!unsent.isEmpty()
-              && (open.isEmpty() || order.mayOverlap(unsent.element().command))) {
-            Request next = unsent.remove();
-            open.add(next);
-            Command following = unsent.isEmpty() ? null : unsent.element().command;
-            order.dispatch(next.command, following, levels, next, open.size() > 1);
-            if (!next.isDelivered) {
-              next.place = order.begin(next.command);
-            }
+          if (!isDispatching) {
+            dispatchUnsent();
           }
         });
+  }
+
+  private void dispatchUnsent() {
+    isDispatching = true;
+    while (!unsent.isEmpty() && (open.isEmpty() || order.mayOverlap(unsent.element().command))) {
+      Request next = unsent.remove();
+      open.add(next);
+      Command following = unsent.isEmpty() ? null : unsent.element().command;
+      order.dispatch(next.command, following, levels, next, open.size() > 1);
+      if (!next.isDelivered) {
+        next.place = order.begin(next.command);
+      }
+    }
+    isDispatching = false;
   }
 
   /** As CLIENT TRACKING ON BCAST, without the invalidations. Such a client needs no tracker. */
