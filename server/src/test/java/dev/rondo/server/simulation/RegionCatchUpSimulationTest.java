@@ -52,6 +52,11 @@ final class RegionCatchUpSimulationTest {
     cluster.network.isolate(cluster.in(region).stream().map(node -> node.machine).toList());
   }
 
+  private static boolean isAnyDown(SimCluster cluster) {
+    return cluster.present().stream()
+        .anyMatch(each -> each.node().state().liveOthers().size() < cluster.present().size() - 1);
+  }
+
   private static String ask(SimCluster cluster, String region, String line) {
     return cluster.ask(cluster.in(region).get(0), LOCAL, List.of(line)).text();
   }
@@ -123,16 +128,21 @@ final class RegionCatchUpSimulationTest {
 
           List<SimNode> east = cluster.in("east").stream().map(node -> node.machine).toList();
           AtomicLong rowBytes = new AtomicLong();
+          AtomicLong rowsWhileDown = new AtomicLong();
           cluster.network.addTap(
               (from, to, connection, message) -> {
                 if (message instanceof ReadMessages.ReadReply && east.contains(from)) {
                   rowBytes.addAndGet(MessageCodec.frame(message).tailBytes());
+                  if (rowBytes.get() > BODIES_BYTES / 20 && isAnyDown(cluster)) {
+                    rowsWhileDown.incrementAndGet();
+                  }
                 }
               });
 
           awaitLag(cluster, cluster.present(), 30);
 
           assertThat(rowBytes.get()).isBetween(BODIES_BYTES / 2, BODIES_BYTES * 5 / 4);
+          assertThat(rowsWhileDown).as("the rows leave room for heartbeats").hasValue(0);
           for (int i = 0; i < RenewedSessions.COUNT; i += 10) {
             assertThat(ask(cluster, "west", "HLEN " + missing.key(i))).isEqualTo("2");
           }

@@ -47,7 +47,10 @@ final class RepairClient {
   private final Bandwidth bandwidth;
   private final long timeoutMillis;
   private final Purpose purpose;
-  private final RequestWindow window;
+  private final RequestWindow comparingWindow;
+
+  /** Separate, because the small replies of a comparison show no bandwidth for rows. */
+  private final RequestWindow rowWindow;
 
   /** Why the requests are sent. Only those of anti-entropy wait for a node that is not live. */
   enum Purpose {
@@ -68,7 +71,8 @@ final class RepairClient {
       long timeoutMillis,
       Purpose purpose) {
     this.purpose = purpose;
-    this.window = new RequestWindow(timers);
+    this.comparingWindow = new RequestWindow(timers);
+    this.rowWindow = new RequestWindow(timers);
     this.state = state;
     this.local = local;
     this.requests = requests;
@@ -206,6 +210,7 @@ final class RepairClient {
               bandwidth.spend(bytesOf(reply));
               return decoder.apply(reply);
             });
+    RequestWindow window = type == ReadMessages.ReadReply.class ? rowWindow : comparingWindow;
     Runnable send =
         purpose == Purpose.OTHER_REGION
             ? () ->
