@@ -133,6 +133,7 @@ final class RegionCatchUpSimulationTest {
               (from, to, connection, message) -> {
                 if (message instanceof ReadMessages.ReadReply && east.contains(from)) {
                   rowBytes.addAndGet(MessageCodec.frame(message).tailBytes());
+                  // The first rows cross before all nodes have heard from each other again.
                   if (rowBytes.get() > BODIES_BYTES / 20 && isAnyDown(cluster)) {
                     rowsWhileDown.incrementAndGet();
                   }
