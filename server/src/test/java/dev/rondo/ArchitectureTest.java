@@ -262,11 +262,10 @@ final class ArchitectureTest {
         String allowed = text.substring(text.indexOf(MAY_USE));
         String[] forbidden =
             partsOf(module).stream()
-                .filter(
-                    other ->
-                        !other.equals(user)
-                            && !other.getName().equals(CLUSTER_ASYNC)
-                            && !allowed.contains(" " + other.getRelativeName() + "}"))
+                .filter(other ->
+                    !other.equals(user)
+                        && !other.getName().equals(CLUSTER_ASYNC)
+                        && !allowed.contains(" " + other.getRelativeName() + "}"))
                 .map(other -> other.getName() + "..")
                 .toArray(String[]::new);
         mayNotKnow(user.getName() + "..", forbidden)
@@ -279,21 +278,19 @@ final class ArchitectureTest {
   private static List<JavaPackage> partsOf(JavaPackage module) {
     Set<String> groups = module.getRelativeName().equals("cluster") ? CLUSTER_GROUPS : GROUPS;
     return module.getSubpackages().stream()
-        .flatMap(
-            part ->
-                groups.contains(part.getRelativeName())
-                    ? part.getSubpackages().stream()
-                    : Stream.of(part))
+        .flatMap(part ->
+            groups.contains(part.getRelativeName())
+                ? part.getSubpackages().stream()
+                : Stream.of(part))
         .toList();
   }
 
   private static boolean isSetUnderLock(JavaField field) {
     return field.getAccessesToSelf().stream()
-        .anyMatch(
-            access ->
-                access.getAccessType() == JavaFieldAccess.AccessType.SET
-                    && access.getOriginOwner().equals(field.getOwner())
-                    && access.getOrigin().getModifiers().contains(JavaModifier.SYNCHRONIZED));
+        .anyMatch(access ->
+            access.getAccessType() == JavaFieldAccess.AccessType.SET
+                && access.getOriginOwner().equals(field.getOwner())
+                && access.getOrigin().getModifiers().contains(JavaModifier.SYNCHRONIZED));
   }
 
   private static String inServer(String name) {

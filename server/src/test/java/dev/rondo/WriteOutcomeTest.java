@@ -96,10 +96,8 @@ final class WriteOutcomeTest {
             .filter(type -> OFF_THE_WRITE_PATH.stream().noneMatch(type.getName()::startsWith))
             .<Class<?>>map(type -> type.reflect())
             .filter(RuntimeException.class::isAssignableFrom)
-            .filter(
-                type ->
-                    !type.getProtectionDomain()
-                        .equals(WriteOutcomeTest.class.getProtectionDomain()))
+            .filter(type ->
+                !type.getProtectionDomain().equals(WriteOutcomeTest.class.getProtectionDomain()))
             .filter(type -> !Modifier.isAbstract(type.getModifiers()))
             .forEach(WriteOutcomeTest::add);
     CARRIERS.forEach((name, failure) -> OUTCOMES.put(name, WriteOutcome.of(failure)));

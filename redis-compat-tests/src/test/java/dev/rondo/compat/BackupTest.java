@@ -305,11 +305,10 @@ class BackupTest {
       try (Jedis jedis = connect(node.port())) {
         Awaitility.await()
             .atMost(LIMIT)
-            .untilAsserted(
-                () ->
-                    assertThat(jedis.keys("*"))
-                        .hasSize(STRINGS + OTHER_KEYS)
-                        .doesNotContain("deleted"));
+            .untilAsserted(() ->
+                assertThat(jedis.keys("*"))
+                    .hasSize(STRINGS + OTHER_KEYS)
+                    .doesNotContain("deleted"));
       }
     }
   }

@@ -144,10 +144,8 @@ class BeyondMemoryTest {
         RawClient redis = RawClient.connect(server.address(), LIMIT)) {
       redis.sendRaw(
           IntStream.rangeClosed(1, ELEMENTS)
-              .mapToObj(
-                  i ->
-                      add.replace("#", Integer.toString(i * 7919)).replace("@", padding(i))
-                          + "\r\n")
+              .mapToObj(i ->
+                  add.replace("#", Integer.toString(i * 7919)).replace("@", padding(i)) + "\r\n")
               .collect(Collectors.joining()));
       IntStream.range(0, ELEMENTS).forEach(i -> redis.read());
       List<String> expected = items(redis, read);

@@ -63,9 +63,8 @@ class CategoriesTest {
     assertThat(rows)
         .filteredOn(row -> row.categories().contains("@connection"))
         .isNotEmpty()
-        .filteredOn(
-            row ->
-                row.hasKeys() || row.flags().contains("write") || row.flags().contains("readonly"))
+        .filteredOn(row ->
+            row.hasKeys() || row.flags().contains("write") || row.flags().contains("readonly"))
         .isEmpty();
   }
 

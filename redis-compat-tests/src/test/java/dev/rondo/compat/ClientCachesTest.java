@@ -96,9 +96,8 @@ class ClientCachesTest extends AgainstEachServer {
       writer.call("PEXPIRE", "expired", "1000");
       Awaitility.await()
           .atMost(LIMIT)
-          .untilAsserted(
-              () ->
-                  assertThat(caches).extracting(cache -> cache.get("expired")).containsOnlyNulls());
+          .untilAsserted(() ->
+              assertThat(caches).extracting(cache -> cache.get("expired")).containsOnlyNulls());
       onceCopied(() -> assertThat(writer.call("FLUSHALL").isError()).isFalse());
       // Lettuce fails on the message that everything is gone, from Redis, too
       awaitGone(caches.subList(0, server().nodes().size()), "flushed");

@@ -183,21 +183,20 @@ class ClusterClientsTest {
 
   @Test
   void lettuceSingleKeys() {
-    withLettuce(
-        connection -> {
-          RedisAdvancedClusterCommands<String, String> redis = connection.sync();
-          assertThat(redis.get("k")).isNull();
-          assertThat(redis.set("k", "10", SetArgs.Builder.nx().ex(1_000))).isEqualTo("OK");
-          assertThat(redis.incrby("k", 5)).isEqualTo(15);
-          assertThat(redis.setGet("k", "new")).isEqualTo("15");
-          assertThat(redis.ttl("k")).isEqualTo(-1);
-          assertThat(redis.expire("k", 500)).isTrue();
-          assertThat(redis.strlen("k")).isEqualTo(3);
-          assertThat(redis.setbit("b", 1, 1)).isZero();
-          assertThat(redis.bitpos("b", true)).isEqualTo(1);
-          assertThat(redis.getdel("k")).isEqualTo("new");
-          assertThatThrownBy(() -> redis.rename("k", "l")).hasMessage("ERR no such key");
-        });
+    withLettuce(connection -> {
+      RedisAdvancedClusterCommands<String, String> redis = connection.sync();
+      assertThat(redis.get("k")).isNull();
+      assertThat(redis.set("k", "10", SetArgs.Builder.nx().ex(1_000))).isEqualTo("OK");
+      assertThat(redis.incrby("k", 5)).isEqualTo(15);
+      assertThat(redis.setGet("k", "new")).isEqualTo("15");
+      assertThat(redis.ttl("k")).isEqualTo(-1);
+      assertThat(redis.expire("k", 500)).isTrue();
+      assertThat(redis.strlen("k")).isEqualTo(3);
+      assertThat(redis.setbit("b", 1, 1)).isZero();
+      assertThat(redis.bitpos("b", true)).isEqualTo(1);
+      assertThat(redis.getdel("k")).isEqualTo("new");
+      assertThatThrownBy(() -> redis.rename("k", "l")).hasMessage("ERR no such key");
+    });
   }
 
   /** What {@link #withLettuce} relies on. */
@@ -210,47 +209,41 @@ class ClusterClientsTest {
   /** Lettuce splits such commands by slot itself. */
   @Test
   void lettuceKeysOfManySlots() {
-    withLettuce(
-        connection -> {
-          RedisAdvancedClusterCommands<String, String> redis = connection.sync();
-          assertThat(redis.mset(Map.of("a", "1", "b", "2", "c", "3"))).isEqualTo("OK");
-          assertThat(redis.mget("a", "none", "b"))
-              .containsExactly(
-                  KeyValue.just("a", "1"), KeyValue.empty("none"), KeyValue.just("b", "2"));
-          assertThat(redis.exists("a", "b", "c", "none")).isEqualTo(3);
-          assertThat(redis.touch("a", "b")).isEqualTo(2);
-          assertThat(redis.unlink("a", "b")).isEqualTo(2);
-          assertThat(redis.del("c", "none")).isEqualTo(1);
-        });
+    withLettuce(connection -> {
+      RedisAdvancedClusterCommands<String, String> redis = connection.sync();
+      assertThat(redis.mset(Map.of("a", "1", "b", "2", "c", "3"))).isEqualTo("OK");
+      assertThat(redis.mget("a", "none", "b"))
+          .containsExactly(
+              KeyValue.just("a", "1"), KeyValue.empty("none"), KeyValue.just("b", "2"));
+      assertThat(redis.exists("a", "b", "c", "none")).isEqualTo(3);
+      assertThat(redis.touch("a", "b")).isEqualTo(2);
+      assertThat(redis.unlink("a", "b")).isEqualTo(2);
+      assertThat(redis.del("c", "none")).isEqualTo(1);
+    });
   }
 
   @Test
   void lettuceManyCommandsAtOnce() {
-    withLettuce(
-        connection -> {
-          RedisAdvancedClusterCommands<String, String> redis = connection.sync();
-          var async = connection.async();
-          List<RedisFuture<String>> replies = new ArrayList<>();
-          keys("key:").forEach(key -> replies.add(async.set(key, key)));
-          assertThat(
-                  LettuceFutures.awaitAll(
-                      60, TimeUnit.SECONDS, replies.toArray(RedisFuture[]::new)))
-              .isTrue();
-          Awaitility.await().until(() -> new HashSet<>(redis.keys("key:*")).size() == MANY);
-          // It adds up what each node says of the whole cluster.
-          Awaitility.await().until(() -> redis.dbsize() == NODES * MANY);
-        });
+    withLettuce(connection -> {
+      RedisAdvancedClusterCommands<String, String> redis = connection.sync();
+      var async = connection.async();
+      List<RedisFuture<String>> replies = new ArrayList<>();
+      keys("key:").forEach(key -> replies.add(async.set(key, key)));
+      assertThat(LettuceFutures.awaitAll(60, TimeUnit.SECONDS, replies.toArray(RedisFuture[]::new)))
+          .isTrue();
+      Awaitility.await().until(() -> new HashSet<>(redis.keys("key:*")).size() == MANY);
+      // It adds up what each node says of the whole cluster.
+      Awaitility.await().until(() -> redis.dbsize() == NODES * MANY);
+    });
   }
 
   @Test
   void lettuceSeesEveryNodeAndSlot() {
-    withLettuce(
-        connection -> {
-          List<RedisClusterNode> nodes = connection.getPartitions().getPartitions();
-          assertThat(nodes).hasSize(3);
-          assertThat(nodes.stream().mapToInt(node -> node.getSlots().size()).sum())
-              .isEqualTo(16_384);
-        });
+    withLettuce(connection -> {
+      List<RedisClusterNode> nodes = connection.getPartitions().getPartitions();
+      assertThat(nodes).hasSize(3);
+      assertThat(nodes.stream().mapToInt(node -> node.getSlots().size()).sum()).isEqualTo(16_384);
+    });
   }
 
   // redis-cli -c

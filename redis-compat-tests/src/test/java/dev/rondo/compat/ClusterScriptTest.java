@@ -130,10 +130,9 @@ final class ClusterScriptTest {
     try (Stream<Path> all = Files.walk(directory)) {
       assertThat(all.filter(file -> file.toString().matches(".*/(db|log)/[^/]+")))
           .isNotEmpty()
-          .allSatisfy(
-              file ->
-                  assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
-                      .isEqualTo("rw-r-----"));
+          .allSatisfy(file ->
+              assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                  .isEqualTo("rw-r-----"));
     }
   }
 }

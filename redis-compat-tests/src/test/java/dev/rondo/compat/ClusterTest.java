@@ -106,21 +106,19 @@ class ClusterTest {
     for (int c = 0; c < clients; c++) {
       int number = c;
       threads.add(
-          new Thread(
-              () -> {
-                try (Jedis client = connect(number % 3)) {
-                  for (int i = 0; i < each; i++) {
-                    client.incr("hot:" + i % 3);
-                    if ("OK"
-                        .equals(
-                            client.set("won:" + i, "by " + number, SetParams.setParams().nx()))) {
-                      winners.incrementAndGet();
-                    }
-                  }
-                } catch (RuntimeException e) {
-                  failures.add(e.toString());
+          new Thread(() -> {
+            try (Jedis client = connect(number % 3)) {
+              for (int i = 0; i < each; i++) {
+                client.incr("hot:" + i % 3);
+                if ("OK"
+                    .equals(client.set("won:" + i, "by " + number, SetParams.setParams().nx()))) {
+                  winners.incrementAndGet();
                 }
-              }));
+              }
+            } catch (RuntimeException e) {
+              failures.add(e.toString());
+            }
+          }));
     }
     threads.forEach(Thread::start);
     for (Thread thread : threads) {
@@ -232,20 +230,19 @@ class ClusterTest {
     AtomicInteger written = new AtomicInteger();
     Set<String> failures = ConcurrentHashMap.newKeySet();
     Thread writer =
-        new Thread(
-            () -> {
-              try (Jedis client = connect(0)) {
-                for (int i = 0; !stop.get(); i++) {
-                  client.set("steady:" + i, "v" + i);
-                  if (!("v" + i).equals(client.get("steady:" + i))) {
-                    failures.add("steady:" + i + " was not read back");
-                  }
-                  written.set(i + 1);
-                }
-              } catch (RuntimeException e) {
-                failures.add(e.toString());
+        new Thread(() -> {
+          try (Jedis client = connect(0)) {
+            for (int i = 0; !stop.get(); i++) {
+              client.set("steady:" + i, "v" + i);
+              if (!("v" + i).equals(client.get("steady:" + i))) {
+                failures.add("steady:" + i + " was not read back");
               }
-            });
+              written.set(i + 1);
+            }
+          } catch (RuntimeException e) {
+            failures.add(e.toString());
+          }
+        });
     writer.start();
     awaitMore(written, Effort.of(40, 200));
     cluster().node(2).kill9();
@@ -274,12 +271,11 @@ class ClusterTest {
     Awaitility.await()
         .atMost(LIMIT)
         .ignoreExceptions()
-        .untilAsserted(
-            () -> {
-              for (int i = 0; i < MANY; i++) {
-                assertThat(get.apply(prefix + i)).isEqualTo("v" + i);
-              }
-            });
+        .untilAsserted(() -> {
+          for (int i = 0; i < MANY; i++) {
+            assertThat(get.apply(prefix + i)).isEqualTo("v" + i);
+          }
+        });
   }
 
   /**

@@ -119,13 +119,11 @@ class DirectPortTest {
   /** Waits until each node is a master, and redirects the keys of the others. */
   private static void awaitRedirections() {
     await()
-        .untilAsserted(
-            () -> {
-              List<List<String>> own = IntStream.range(0, NODES).mapToObj(i -> keysOf(i)).toList();
-              assertThat(own).noneMatch(List::isEmpty);
-              assertThat(own.stream().flatMap(List::stream))
-                  .containsExactlyInAnyOrderElementsOf(KEYS);
-            });
+        .untilAsserted(() -> {
+          List<List<String>> own = IntStream.range(0, NODES).mapToObj(i -> keysOf(i)).toList();
+          assertThat(own).noneMatch(List::isEmpty);
+          assertThat(own.stream().flatMap(List::stream)).containsExactlyInAnyOrderElementsOf(KEYS);
+        });
   }
 
   private static void fill(List<String> keys) {
@@ -264,12 +262,11 @@ class DirectPortTest {
         isOver.set(true);
         traffic.forEach(CompletableFuture::join);
       }
-      clients.forEach(
-          (name, client) ->
-              await()
-                  .ignoreExceptionsMatching(DirectPortTest::isOfClient)
-                  .untilAsserted(
-                      () -> assertThat(forwardedPercent(name, client)).isLessThanOrEqualTo(5)));
+      clients.forEach((name, client) ->
+          await()
+              .ignoreExceptionsMatching(DirectPortTest::isOfClient)
+              .untilAsserted(
+                  () -> assertThat(forwardedPercent(name, client)).isLessThanOrEqualTo(5)));
     } finally {
       lettuce.shutdown(Duration.ZERO, Duration.ofSeconds(5));
     }

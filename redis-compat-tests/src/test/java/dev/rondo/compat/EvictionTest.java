@@ -99,20 +99,18 @@ class EvictionTest {
 
       Awaitility.await()
           .atMost(LIMIT)
-          .until(
-              () ->
-                  cluster.nodes().stream().allMatch(node -> info(node, "maxmemory_used") <= limit));
+          .until(() ->
+              cluster.nodes().stream().allMatch(node -> info(node, "maxmemory_used") <= limit));
       Awaitility.await()
           .atMost(LIMIT)
-          .untilAsserted(
-              () -> {
-                long evicted =
-                    cluster.nodes().stream().mapToLong(node -> info(node, "evicted_keys")).sum();
-                assertThat(events.told()).hasSize((int) evicted).doesNotHaveDuplicates();
-                for (RondoProcess node : cluster.nodes()) {
-                  assertThat(keys(node)).isEqualTo(written - evicted);
-                }
-              });
+          .untilAsserted(() -> {
+            long evicted =
+                cluster.nodes().stream().mapToLong(node -> info(node, "evicted_keys")).sum();
+            assertThat(events.told()).hasSize((int) evicted).doesNotHaveDuplicates();
+            for (RondoProcess node : cluster.nodes()) {
+              assertThat(keys(node)).isEqualTo(written - evicted);
+            }
+          });
       assertThat(cluster.nodes()).allMatch(node -> info(node, "evicted_keys") > 0);
     }
   }

@@ -43,20 +43,18 @@ class FlushTest extends AgainstEachServer {
         assertThat(client.call("FLUSHALL")).isEqualTo(Reply.line("+OK"));
         assertThat(client.call("SET", "new", "v")).isEqualTo(Reply.line("+OK"));
         String moment = "after flush " + i;
-        onceCopied(
-            () -> {
-              assertThat(allKeys(client)).as(moment).containsExactly("new");
-              assertThat(client.call("DBSIZE").integer()).isEqualTo(1);
-            });
+        onceCopied(() -> {
+          assertThat(allKeys(client)).as(moment).containsExactly("new");
+          assertThat(client.call("DBSIZE").integer()).isEqualTo(1);
+        });
       }
     }
   }
 
   private void writeFromManyClients() {
     IntStream.range(0, CLIENTS)
-        .mapToObj(
-            client ->
-                CompletableFuture.runAsync(() -> write(client), task -> new Thread(task).start()))
+        .mapToObj(client ->
+            CompletableFuture.runAsync(() -> write(client), task -> new Thread(task).start()))
         .toList()
         .forEach(CompletableFuture::join);
   }

@@ -127,10 +127,9 @@ class FunctionTest extends JedisTestCase {
       client.call("FCALL_RO", "look", "1", "t");
       client.call("FUNCTION", "DELETE", "counting");
       assertThat(client.call("EXEC").encode()).isEqualTo("*4\r\n+OK\r\n:7\r\n$1\r\n7\r\n+OK\r\n");
-      onceCopied(
-          () ->
-              assertThat(client.call("FCALL", "look", "1", "t").encode())
-                  .isEqualTo("-ERR Function not found\r\n"));
+      onceCopied(() ->
+          assertThat(client.call("FCALL", "look", "1", "t").encode())
+              .isEqualTo("-ERR Function not found\r\n"));
     }
   }
 

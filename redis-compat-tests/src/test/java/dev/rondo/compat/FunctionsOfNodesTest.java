@@ -78,12 +78,11 @@ class FunctionsOfNodesTest {
     cluster.node(2).restart();
     Awaitility.await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () -> {
-              assertThat(readHere(cluster.node(2), "first")).isEqualTo(answer("c"));
-              assertThat(readHere(cluster.node(2), "second")).isEqualTo(UNKNOWN);
-              assertThat(readHere(cluster.node(2), "third")).isEqualTo(answer("d"));
-            });
+        .untilAsserted(() -> {
+          assertThat(readHere(cluster.node(2), "first")).isEqualTo(answer("c"));
+          assertThat(readHere(cluster.node(2), "second")).isEqualTo(UNKNOWN);
+          assertThat(readHere(cluster.node(2), "third")).isEqualTo(answer("d"));
+        });
     cluster.awaitAllUp();
     assertThat(readHere(cluster.node(0), "second")).isEqualTo(UNKNOWN);
 

@@ -204,10 +204,9 @@ class HostLimitsTest {
           Duration.ofMinutes(1), "", List.of("fallocate", "-l", "" + bytes, inside + "/other"));
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
-          .untilAsserted(
-              () ->
-                  assertThat(client.call("SET", "k", "v").encode())
-                      .contains("MISCONF", "min-free-disk"));
+          .untilAsserted(() ->
+              assertThat(client.call("SET", "k", "v").encode())
+                  .contains("MISCONF", "min-free-disk"));
     }
   }
 
@@ -259,13 +258,12 @@ class HostLimitsTest {
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
           .ignoreException(UncheckedIOException.class)
-          .untilAsserted(
-              () -> {
-                try (RawClient client = node.connect()) {
-                  assertThat(client.call("DOCTOR", "VERDICT").text())
-                      .contains("\"status\":\"critical\"", "\"finding\":\"writes-refused\"");
-                }
-              });
+          .untilAsserted(() -> {
+            try (RawClient client = node.connect()) {
+              assertThat(client.call("DOCTOR", "VERDICT").text())
+                  .contains("\"status\":\"critical\"", "\"finding\":\"writes-refused\"");
+            }
+          });
     }
   }
 }

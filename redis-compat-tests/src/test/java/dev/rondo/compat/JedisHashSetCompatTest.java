@@ -124,9 +124,8 @@ class JedisHashSetCompatTest extends JedisTestCase {
       sessions.forEach(session -> pipeline.hset(session, Map.of("id", session, "cart", "0")));
       sessions.forEach(session -> pipeline.hincrBy(session, "cart", 2));
     }
-    sessions.forEach(
-        session ->
-            assertThat(jedis().hgetAll(session)).isEqualTo(Map.of("id", session, "cart", "2")));
+    sessions.forEach(session ->
+        assertThat(jedis().hgetAll(session)).isEqualTo(Map.of("id", session, "cart", "2")));
     assertClusterClientUsedSeveralNodes(CLIENT_NAME, "hgetall");
   }
 }

@@ -32,21 +32,19 @@ class JedisSessionCompatTest extends JedisTestCase {
     // A cluster client goes through all keys on each node.
     int scanned = clientKind() == ClientKind.CLUSTER ? MANY_KEYS / 3 : MANY_KEYS;
     fill(scanned);
-    onceCopied(
-        () ->
-            assertThat(jedis().scanIteration(500, "*").collect(new HashSet<>()))
-                .hasSize(scanned)
-                .contains("key:0", "key:" + (scanned - 1)));
+    onceCopied(() ->
+        assertThat(jedis().scanIteration(500, "*").collect(new HashSet<>()))
+            .hasSize(scanned)
+            .contains("key:0", "key:" + (scanned - 1)));
   }
 
   @Test
   void scanWithPatternAndType() {
     fill(1_000);
-    onceCopied(
-        () ->
-            assertThat(jedis().scanIteration(100, "key:1?", "string").collect(new HashSet<>()))
-                .hasSize(10)
-                .allMatch(key -> key.matches("key:1.")));
+    onceCopied(() ->
+        assertThat(jedis().scanIteration(100, "key:1?", "string").collect(new HashSet<>()))
+            .hasSize(10)
+            .allMatch(key -> key.matches("key:1.")));
     assertThat(jedis().scanIteration(2_000, "*", "hash").collect(new HashSet<>())).isEmpty();
   }
 
@@ -57,10 +55,9 @@ class JedisSessionCompatTest extends JedisTestCase {
     jedis().set("other", "4");
     ScanParams all = new ScanParams().match("{t}*").count(1_000);
 
-    onceCopied(
-        () ->
-            assertThat(jedis().scan("0", all).getResult())
-                .containsExactlyInAnyOrder("{t}a", "{t}b", "{t}c"));
+    onceCopied(() ->
+        assertThat(jedis().scan("0", all).getResult())
+            .containsExactlyInAnyOrder("{t}a", "{t}b", "{t}c"));
   }
 
   @Test

@@ -159,9 +159,8 @@ class JedisStreamCompatTest extends JedisTestCase {
     try (AbstractPipeline pipeline = jedis().pipelined()) {
       keys.forEach(key -> pipeline.xadd(key, id(1), Map.of("f", key)));
     }
-    keys.forEach(
-        key ->
-            assertThat(jedis().xrange(key, "-", "+").get(0).getFields()).containsEntry("f", key));
+    keys.forEach(key ->
+        assertThat(jedis().xrange(key, "-", "+").get(0).getFields()).containsEntry("f", key));
     assertClusterClientUsedSeveralNodes(CLIENT_NAME, "xrange");
   }
 }

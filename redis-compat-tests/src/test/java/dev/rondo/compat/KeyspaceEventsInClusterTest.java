@@ -87,12 +87,11 @@ class KeyspaceEventsInClusterTest {
         .during(GRACE)
         .pollInterval(Duration.ofMillis(250))
         .atMost(LIMIT)
-        .untilAsserted(
-            () -> {
-              for (EventCollector collector : collectors) {
-                assertThat(counts(collector, prefix)).containsExactlyInAnyOrderEntriesOf(once);
-              }
-            });
+        .untilAsserted(() -> {
+          for (EventCollector collector : collectors) {
+            assertThat(counts(collector, prefix)).containsExactlyInAnyOrderEntriesOf(once);
+          }
+        });
   }
 
   /** Omits the keys of earlier tests, because a failover repeats the last seconds' expiries. */

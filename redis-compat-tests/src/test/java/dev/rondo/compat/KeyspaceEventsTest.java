@@ -254,21 +254,18 @@ class KeyspaceEventsTest extends AgainstEachServer {
           .during(GRACE)
           .pollInterval(Duration.ofMillis(250))
           .atMost(LIMIT)
-          .untilAsserted(
-              () -> {
-                List<String> told = collector.told();
-                for (int i = 0; i < RACES; i++) {
-                  String key = " k" + i;
-                  List<String> ofKey = told.stream().filter(event -> event.endsWith(key)).toList();
-                  assertThat(ofKey)
-                      .isEqualTo(
-                          hadExpired[i]
-                              ? List.of(
-                                  "set" + key, "expire" + key, "expired" + key, "append" + key)
-                              : List.of(
-                                  "set" + key, "expire" + key, "append" + key, "expired" + key));
-                }
-              });
+          .untilAsserted(() -> {
+            List<String> told = collector.told();
+            for (int i = 0; i < RACES; i++) {
+              String key = " k" + i;
+              List<String> ofKey = told.stream().filter(event -> event.endsWith(key)).toList();
+              assertThat(ofKey)
+                  .isEqualTo(
+                      hadExpired[i]
+                          ? List.of("set" + key, "expire" + key, "expired" + key, "append" + key)
+                          : List.of("set" + key, "expire" + key, "append" + key, "expired" + key));
+            }
+          });
     }
   }
 }

@@ -104,12 +104,11 @@ class LargeCollectionsTest {
     Random random = new Random(4);
     List<String> items =
         IntStream.range(0, 1000)
-            .mapToObj(
-                i -> {
-                  byte[] bytes = new byte[5000];
-                  random.nextBytes(bytes);
-                  return HexFormat.of().formatHex(bytes);
-                })
+            .mapToObj(i -> {
+              byte[] bytes = new byte[5000];
+              random.nextBytes(bytes);
+              return HexFormat.of().formatHex(bytes);
+            })
             .toList();
     try (Jedis jedis = connect(1)) {
       for (int i = 0; i < items.size(); i += 20) {
@@ -180,12 +179,11 @@ class LargeCollectionsTest {
         Awaitility.await("the copies of node " + node)
             .atMost(Duration.ofSeconds(60))
             .pollInterval(Duration.ofMillis(500))
-            .untilAsserted(
-                () -> {
-                  assertThat(own(jedis, "HGETALL", "large:hash")).isEqualTo(flat(hash));
-                  assertThat(own(jedis, "ZRANGE", "large:zset", "0", "-1", "WITHSCORES"))
-                      .isEqualTo(flat(scores));
-                });
+            .untilAsserted(() -> {
+              assertThat(own(jedis, "HGETALL", "large:hash")).isEqualTo(flat(hash));
+              assertThat(own(jedis, "ZRANGE", "large:zset", "0", "-1", "WITHSCORES"))
+                  .isEqualTo(flat(scores));
+            });
       }
     }
   }
@@ -209,12 +207,11 @@ class LargeCollectionsTest {
 
   private static Set<String> flat(Map<String, ?> map) {
     Set<String> pairs = new TreeSet<>();
-    map.forEach(
-        (key, value) ->
-            pairs.add(
-                key
-                    + "="
-                    + (value instanceof Double score ? Long.toString(score.longValue()) : value)));
+    map.forEach((key, value) ->
+        pairs.add(
+            key
+                + "="
+                + (value instanceof Double score ? Long.toString(score.longValue()) : value)));
     return pairs;
   }
 }

@@ -234,9 +234,8 @@ class LettuceCollectionsCompatTest extends LettuceTestCase {
     List<String> sessions = IntStream.range(0, 60).mapToObj(i -> "session:" + i).toList();
     sessions.forEach(session -> redis().hset(session, Map.of("id", session, "cart", "0")));
     sessions.forEach(session -> redis().hincrby(session, "cart", 2));
-    sessions.forEach(
-        session ->
-            assertThat(redis().hgetall(session)).isEqualTo(Map.of("id", session, "cart", "2")));
+    sessions.forEach(session ->
+        assertThat(redis().hgetall(session)).isEqualTo(Map.of("id", session, "cart", "2")));
     assertClusterClientUsedSeveralNodes(CLIENT_NAME, "hgetall");
   }
 }

@@ -94,10 +94,9 @@ class LettuceCompatTest extends LettuceTestCase {
     assertThat(redis().copy("{t}k", "{t}k2")).isTrue();
     assertThat(redis().copy("{t}k", "{t}k2")).isFalse();
     assertThat(redis().rename("{t}k", "{t}k3")).isEqualTo("OK");
-    onceCopied(
-        () ->
-            assertThat(new HashSet<>(redis().keys("{t}k*")))
-                .containsExactlyInAnyOrder("{t}k2", "{t}k3"));
+    onceCopied(() ->
+        assertThat(new HashSet<>(redis().keys("{t}k*")))
+            .containsExactlyInAnyOrder("{t}k2", "{t}k3"));
     onceCopied(() -> assertThat(redis().randomkey()).isIn("{t}k2", "{t}k3"));
     assertThat(redis().touch("{t}k2", "{t}none")).isEqualTo(1);
     assertThat(redis().move("{t}k2", 1)).isTrue();
@@ -175,9 +174,8 @@ class LettuceCompatTest extends LettuceTestCase {
   private void fill() {
     List<RedisFuture<String>> replies =
         link()
-            .flushedAtOnce(
-                async ->
-                    IntStream.range(0, scannedKeys()).mapToObj(i -> async.set("key:" + i, "v")));
+            .flushedAtOnce(async ->
+                IntStream.range(0, scannedKeys()).mapToObj(i -> async.set("key:" + i, "v")));
     assertThat(LettuceFutures.awaitAll(30, TimeUnit.SECONDS, replies.toArray(RedisFuture[]::new)))
         .isTrue();
   }

@@ -107,10 +107,9 @@ class MembersTest {
       admin.call("AUTH", "right");
 
       RondoProcess stranger = start(1, seed);
-      await(
-          () ->
-              stranger.outputTail(LOG_BYTES).contains("needs the same password")
-                  || upNodes(admin) == 2);
+      await(() ->
+          stranger.outputTail(LOG_BYTES).contains("needs the same password")
+              || upNodes(admin) == 2);
       assertThat(admin.call("CLUSTER", "MEMBERS").children()).hasSize(1);
       dismiss(stranger);
 

@@ -59,16 +59,15 @@ class Redis8Test extends AgainstEachServer {
     try (RawClient client = server().connect()) {
       client.call("SET", "n", "0");
       int succeeded =
-          concurrently(
-              each -> {
-                int count = 0;
-                for (int i = 0; i < 100; i++) {
-                  String seen = each.call("GET", "n").string();
-                  String next = Integer.toString(Integer.parseInt(seen) + 1);
-                  count += each.call("SET", "n", next, "IFEQ", seen).equals(OK) ? 1 : 0;
-                }
-                return count;
-              });
+          concurrently(each -> {
+            int count = 0;
+            for (int i = 0; i < 100; i++) {
+              String seen = each.call("GET", "n").string();
+              String next = Integer.toString(Integer.parseInt(seen) + 1);
+              count += each.call("SET", "n", next, "IFEQ", seen).equals(OK) ? 1 : 0;
+            }
+            return count;
+          });
       assertThat(succeeded).isGreaterThanOrEqualTo(100);
       assertThat(client.call("GET", "n").string()).isEqualTo(Integer.toString(succeeded));
     }
@@ -78,17 +77,15 @@ class Redis8Test extends AgainstEachServer {
   void rateLimitAdmitsExactlyItsBound() throws Exception {
     skipOnRedis("INCREX needs Redis 8.8");
     int admitted =
-        concurrently(
-            each ->
-                (int)
-                    IntStream.range(0, 20)
-                        .mapToLong(
-                            i ->
-                                each.call("INCREX", "logins", "UBOUND", "25", "EX", "600", "ENX")
-                                    .children()
-                                    .get(1)
-                                    .integer())
-                        .sum());
+        concurrently(each ->
+            (int)
+                IntStream.range(0, 20)
+                    .mapToLong(i ->
+                        each.call("INCREX", "logins", "UBOUND", "25", "EX", "600", "ENX")
+                            .children()
+                            .get(1)
+                            .integer())
+                    .sum());
     assertThat(admitted).isEqualTo(25);
   }
 
@@ -125,15 +122,14 @@ class Redis8Test extends AgainstEachServer {
       // The figures come from a sample, and a slow one is repeated only after a minute.
       Awaitility.await()
           .atMost(Duration.ofSeconds(90))
-          .untilAsserted(
-              () ->
-                  assertThat(client.call("INFO").string())
-                      .contains(
-                          ",subexpiry=1\r\n",
-                          "db0_distrib_strings_sizes:2K=1\r\n",
-                          "db0_distrib_lists_items:2=1\r\n",
-                          "db0_distrib_hashes_items:1=2\r\n")
-                      .containsPattern("io_thread_\\d+:clients=[1-9]\\d*,reads=[1-9]"));
+          .untilAsserted(() ->
+              assertThat(client.call("INFO").string())
+                  .contains(
+                      ",subexpiry=1\r\n",
+                      "db0_distrib_strings_sizes:2K=1\r\n",
+                      "db0_distrib_lists_items:2=1\r\n",
+                      "db0_distrib_hashes_items:1=2\r\n")
+                  .containsPattern("io_thread_\\d+:clients=[1-9]\\d*,reads=[1-9]"));
     }
   }
 
@@ -146,11 +142,10 @@ class Redis8Test extends AgainstEachServer {
       client.call("HSETEX", "stays", "PX", "50", "FIELDS", "2", "a", "v", "b", "v");
       client.call("HSETEX", "ends", "PX", "50", "FIELDS", "3", "a", "v", "b", "v", "c", "v");
       Awaitility.await()
-          .untilAsserted(
-              () -> {
-                client.call("HINCRBY", "stays", "n", "1");
-                assertThat(expiredFields(client) - before).isEqualTo(5);
-              });
+          .untilAsserted(() -> {
+            client.call("HINCRBY", "stays", "n", "1");
+            assertThat(expiredFields(client) - before).isEqualTo(5);
+          });
     }
   }
 

@@ -85,12 +85,10 @@ class RegionCountersTest {
       try (RawClient client = node.connect()) {
         await()
             .atMost(LIMIT)
-            .untilAsserted(
-                () ->
-                    assertThat(
-                            List.of(
-                                client.call("GET", "views"), client.call("HGET", "likes", "post")))
-                        .containsOnly(Reply.bulk("" + total)));
+            .untilAsserted(() ->
+                assertThat(
+                        List.of(client.call("GET", "views"), client.call("HGET", "likes", "post")))
+                    .containsOnly(Reply.bulk("" + total)));
       }
     }
   }

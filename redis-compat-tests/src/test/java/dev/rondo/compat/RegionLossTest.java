@@ -159,11 +159,10 @@ class RegionLossTest {
     await()
         .atMost(LIMIT)
         .ignoreExceptionsInstanceOf(DataAccessException.class)
-        .until(
-            () -> {
-              active.forEach(east::visit);
-              return true;
-            });
+        .until(() -> {
+          active.forEach(east::visit);
+          return true;
+        });
     CompletableFuture<?> restart = CompletableFuture.runAsync(() -> cluster("restart " + LOST));
     visitUntil(east, restart::isDone);
     restart.join();
@@ -176,11 +175,10 @@ class RegionLossTest {
     await()
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(500))
-        .until(
-            () -> {
-              active.forEach(site::visit);
-              return condition.call();
-            });
+        .until(() -> {
+          active.forEach(site::visit);
+          return condition.call();
+        });
   }
 
   private Site<?> site(int node) {

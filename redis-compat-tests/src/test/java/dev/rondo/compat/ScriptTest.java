@@ -353,20 +353,19 @@ class ScriptTest extends AgainstEachServer {
       List<Callable<String>> tasks = new ArrayList<>();
       for (int i = 0; i < clients; i++) {
         boolean plain = i == 0;
-        tasks.add(
-            () -> {
-              String last = "";
-              try (RawClient client = server().connect()) {
-                for (int n = 0; n < each; n++) {
-                  last =
-                      plain
-                          ? client.call("INCR", "counter").encode()
-                          : eval(client, COUNT, "1", "counter");
-                  assertThat(last).startsWith(":");
-                }
-              }
-              return last;
-            });
+        tasks.add(() -> {
+          String last = "";
+          try (RawClient client = server().connect()) {
+            for (int n = 0; n < each; n++) {
+              last =
+                  plain
+                      ? client.call("INCR", "counter").encode()
+                      : eval(client, COUNT, "1", "counter");
+              assertThat(last).startsWith(":");
+            }
+          }
+          return last;
+        });
       }
       for (Future<String> done : threads.invokeAll(tasks, 120, TimeUnit.SECONDS)) {
         assertThat(done.get()).startsWith(":");

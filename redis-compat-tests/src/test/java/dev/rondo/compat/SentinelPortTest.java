@@ -92,7 +92,8 @@ class SentinelPortTest {
         client getname, client setname shop, client getname, client setinfo lib-name x
         client reply skip, ping skipped, ping heard, client reply off, ping muted, client reply skip
         ping muted, ping muted, client reply on, client reply never, acl whoami, command info get
-        ping end""";
+        ping end\
+        """;
     try (RedisProcess master = RedisProcess.startVersion8();
         RedisProcess redis = RedisProcess.startSentinel("a", master)) {
       assertThat(replies(sentinel, protocol, requests))

@@ -113,12 +113,11 @@ class SlowScriptTest extends AgainstEachServer {
     try (RawClient client = server().connect();
         RawClient writer = server().connect()) {
       Thread writing =
-          new Thread(
-              () -> {
-                for (int i = 0; !ended.get(); i = (i + 1) % 500) {
-                  writer.call("SET", "busy:" + i, "v");
-                }
-              });
+          new Thread(() -> {
+            for (int i = 0; !ended.get(); i = (i + 1) % 500) {
+              writer.call("SET", "busy:" + i, "v");
+            }
+          });
       writing.start();
       try {
         for (int round = 0; round < 20; round++) {
@@ -150,12 +149,11 @@ class SlowScriptTest extends AgainstEachServer {
       slow.send("FCALL", "slow", "1", "k");
       Awaitility.await()
           .atMost(Duration.ofSeconds(20))
-          .until(
-              () ->
-                  other
-                      .call("EVAL", "return 1", "1", "k")
-                      .encode()
-                      .contains("only call FUNCTION KILL"));
+          .until(() ->
+              other
+                  .call("EVAL", "return 1", "1", "k")
+                  .encode()
+                  .contains("only call FUNCTION KILL"));
       assertThat(other.call("FUNCTION", "STATS").encode())
           .contains("$7\r\ncommand\r\n*4\r\n$5\r\nFCALL\r\n$4\r\nslow\r\n");
       assertThat(other.call("SCRIPT", "KILL").encode())

@@ -238,11 +238,10 @@ class SmallMemoryTest {
       Awaitility.await()
           .atMost(LIMIT)
           .pollInterval(Duration.ofMillis(1))
-          .until(
-              () -> {
-                assertThat(client.call("SET", "k", value)).isEqualTo(Reply.line("+OK"));
-                return !client.call("CLIENT", "LIST").string().contains("name=deaf");
-              });
+          .until(() -> {
+            assertThat(client.call("SET", "k", value)).isEqualTo(Reply.line("+OK"));
+            return !client.call("CLIENT", "LIST").string().contains("name=deaf");
+          });
       bystander.assertServed();
     }
   }

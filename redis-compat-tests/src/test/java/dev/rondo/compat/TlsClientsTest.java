@@ -211,18 +211,17 @@ class TlsClientsTest {
       AtomicInteger served = new AtomicInteger();
       AtomicInteger failed = new AtomicInteger();
       Thread load =
-          new Thread(
-              () -> {
-                while (!stop.get()) {
-                  try (Jedis client = jedis()) {
-                    client.set("k", "v");
-                    served.incrementAndGet();
-                  } catch (RuntimeException e) {
-                    failed.incrementAndGet();
-                  }
-                  ThinkTime.pass();
-                }
-              });
+          new Thread(() -> {
+            while (!stop.get()) {
+              try (Jedis client = jedis()) {
+                client.set("k", "v");
+                served.incrementAndGet();
+              } catch (RuntimeException e) {
+                failed.incrementAndGet();
+              }
+              ThinkTime.pass();
+            }
+          });
       load.start();
       certify("node");
       Awaitility.await().atMost(LIMIT).until(() -> !serial(before).equals(serial));

@@ -218,16 +218,15 @@ class TrackingTest extends AgainstEachServer {
       // repeated if the key expires before it is read
       Awaitility.await()
           .atMost(Duration.ofSeconds(30))
-          .untilAsserted(
-              () -> {
-                writer.call("SET", "k", "v", "PX", "500");
-                String first = reader.call("GET", "k").encode();
-                // a cluster's node may be notified of the write it has just read
-                while (first.startsWith(">")) {
-                  first = reader.read().encode();
-                }
-                assertThat(first).isEqualTo("$1\r\nv\r\n");
-              });
+          .untilAsserted(() -> {
+            writer.call("SET", "k", "v", "PX", "500");
+            String first = reader.call("GET", "k").encode();
+            // a cluster's node may be notified of the write it has just read
+            while (first.startsWith(">")) {
+              first = reader.read().encode();
+            }
+            assertThat(first).isEqualTo("$1\r\nv\r\n");
+          });
       assertThat(reader.read().encode()).isEqualTo(">2\r\n$10\r\ninvalidate\r\n*1\r\n$1\r\nk\r\n");
     }
   }

@@ -46,12 +46,11 @@ class UsersOfNodesTest {
 
     Awaitility.await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () -> {
-              assertThat(reply(cluster.node(2), "AUTH bob new")).isEqualTo(OK);
-              assertThat(reply(cluster.node(2), "AUTH bob old")).isEqualTo(WRONG);
-              assertThat(reply(cluster.node(2), "AUTH gone old")).isEqualTo(WRONG);
-            });
+        .untilAsserted(() -> {
+          assertThat(reply(cluster.node(2), "AUTH bob new")).isEqualTo(OK);
+          assertThat(reply(cluster.node(2), "AUTH bob old")).isEqualTo(WRONG);
+          assertThat(reply(cluster.node(2), "AUTH gone old")).isEqualTo(WRONG);
+        });
 
     cluster.node(2).kill9();
     cluster.node(2).restart();

@@ -356,11 +356,10 @@ class UsersTest extends AgainstEachServer {
 
     Awaitility.await()
         .atMost(Duration.ofSeconds(10))
-        .untilAsserted(
-            () ->
-                assertThat(reply(admin, "SLOWLOG GET"))
-                    .contains("$7 SETUSER $10 (redacted)")
-                    .doesNotContain("very-secret"));
+        .untilAsserted(() ->
+            assertThat(reply(admin, "SLOWLOG GET"))
+                .contains("$7 SETUSER $10 (redacted)")
+                .doesNotContain("very-secret"));
     reply(admin, "CONFIG SET slowlog-log-slower-than 10000");
   }
 

@@ -237,12 +237,11 @@ class ReplyBufferTest {
     assertThatExceptionOfType(ReplyMemoryException.class)
         .isThrownBy(() -> limitedWriter.bulk(new byte[MIB]));
     assertThatExceptionOfType(ReplyMemoryException.class)
-        .isThrownBy(
-            () -> {
-              for (int i = 0; i < 3000; i++) {
-                limitedWriter.bulk(new byte[1000]);
-              }
-            });
+        .isThrownBy(() -> {
+          for (int i = 0; i < 3000; i++) {
+            limitedWriter.bulk(new byte[1000]);
+          }
+        });
     limited.release();
     assertThat(allocator.metric().usedDirectMemory()).isZero();
   }
@@ -276,10 +275,9 @@ class ReplyBufferTest {
     assertThat(buffer.takeParts())
         .allMatch(part -> part.length <= ReplyBuffer.MAX_PIECE_BYTES)
         .extracting(part -> part.length)
-        .satisfies(
-            lengths ->
-                assertThat(lengths.stream().mapToInt(Integer::intValue).sum())
-                    .isEqualTo(5 + 10 + MIB + 2));
+        .satisfies(lengths ->
+            assertThat(lengths.stream().mapToInt(Integer::intValue).sum())
+                .isEqualTo(5 + 10 + MIB + 2));
     assertThat(buffer.isEmpty()).isTrue();
   }
 

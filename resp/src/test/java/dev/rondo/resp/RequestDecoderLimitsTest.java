@@ -65,11 +65,10 @@ class RequestDecoderLimitsTest {
   @Test
   void reservesUntilTheRequestWasHandedOver() {
     connection.collect(request("SET", "k", "x".repeat(100_000)));
-    connection.decode(
-        arguments -> {
-          assertThat(budget.reservedBytes()).isBetween(100_000L, 200_000L);
-          return true;
-        });
+    connection.decode(arguments -> {
+      assertThat(budget.reservedBytes()).isBetween(100_000L, 200_000L);
+      return true;
+    });
     assertThat(connection.requests()).hasSize(1);
     assertThat(budget.reservedBytes()).isZero();
   }
@@ -78,12 +77,10 @@ class RequestDecoderLimitsTest {
   void givesBackTheReservationWhenTheSinkFails() {
     connection.collect(request("SET", "k", "x".repeat(100_000)) + "PING\r\n");
     assertThatExceptionOfType(IllegalStateException.class)
-        .isThrownBy(
-            () ->
-                connection.decode(
-                    arguments -> {
-                      throw new IllegalStateException("a bug");
-                    }));
+        .isThrownBy(() ->
+            connection.decode(arguments -> {
+              throw new IllegalStateException("a bug");
+            }));
     assertThat(budget.reservedBytes()).isZero();
     connection.receive("");
     assertThat(connection.requests()).hasSize(2);
@@ -92,11 +89,10 @@ class RequestDecoderLimitsTest {
   @Test
   void maySeeItsDecoderClosedByTheSink() {
     connection.collect(request("SET", "k", "x".repeat(100_000)) + "PING\r\n");
-    connection.decode(
-        arguments -> {
-          connection.decoder().close();
-          return true;
-        });
+    connection.decode(arguments -> {
+      connection.decoder().close();
+      return true;
+    });
     assertThat(connection.requests()).hasSize(1);
     assertThat(connection.unreadBytes()).isZero();
   }
@@ -145,12 +141,11 @@ class RequestDecoderLimitsTest {
     connection.receive("*1000000\r\n");
     String argument = "$1\r\na\r\n".repeat(1000);
     ProtocolException refusal =
-        thrownBy(
-            () -> {
-              for (int i = 0; i < 1000; i++) {
-                connection.receive(argument);
-              }
-            });
+        thrownBy(() -> {
+          for (int i = 0; i < 1000; i++) {
+            connection.receive(argument);
+          }
+        });
     assertThat(refusal.kind()).isEqualTo(REQUEST_TOO_LARGE);
   }
 

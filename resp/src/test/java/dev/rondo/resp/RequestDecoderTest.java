@@ -135,11 +135,10 @@ class RequestDecoderTest {
     try (TestConnection connection =
         new TestConnection(() -> RequestLimits.DEFAULT, PayloadBudget.UNLIMITED)) {
       connection.collect(request("AUTH", "x") + request("a b c d e f g h i j k".split(" ")));
-      connection.decode(
-          arguments -> {
-            connection.decoder().authenticated(true);
-            return true;
-          });
+      connection.decode(arguments -> {
+        connection.decoder().authenticated(true);
+        return true;
+      });
       assertThat(connection.requests()).hasSize(2);
     }
   }

@@ -62,17 +62,16 @@ public final class Loop {
     int lanes = Math.min(width, items.size());
     AllOf<Done> all = new AllOf<>(lanes, Done.DONE, done); // never completes after a failure
     Loop loop =
-        new Loop(
-            self -> {
-              if (hasFailed.get()) {
-                return;
-              }
-              if (rest.hasNext()) {
-                step.accept(rest.next(), Completions.of(ended -> self.next(), failed));
-              } else {
-                all.success(Done.DONE);
-              }
-            });
+        new Loop(self -> {
+          if (hasFailed.get()) {
+            return;
+          }
+          if (rest.hasNext()) {
+            step.accept(rest.next(), Completions.of(ended -> self.next(), failed));
+          } else {
+            all.success(Done.DONE);
+          }
+        });
     for (int i = 0; i < lanes; i++) {
       loop.next();
     }

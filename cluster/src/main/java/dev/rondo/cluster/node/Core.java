@@ -155,12 +155,11 @@ final class Core {
 
   /** See {@link Node#beforeJoining}. */
   void beforeJoining(Consumer<Ring> listener) {
-    rings.beforeAnotherCluster(
-        (before, after) -> {
-          if (before != null || !after.ring().contains(state.self())) {
-            listener.accept(after.ring());
-          }
-        });
+    rings.beforeAnotherCluster((before, after) -> {
+      if (before != null || !after.ring().contains(state.self())) {
+        listener.accept(after.ring());
+      }
+    });
   }
 
   /** Replicas follow from the ring's data centres, so gossip must not name another. */

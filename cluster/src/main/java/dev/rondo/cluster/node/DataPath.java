@@ -112,9 +112,8 @@ final class DataPath {
                 timers),
             node.settings.databases());
     FlushRings flushRings = new FlushRings(world.store(), world.flushRingsFile());
-    node.rings.addListener(
-        (before, after) ->
-            Optional.ofNullable(before).map(Topology::ring).ifPresent(flushRings::replaced));
+    node.rings.addListener((before, after) ->
+        Optional.ofNullable(before).map(Topology::ring).ifPresent(flushRings::replaced));
     this.undo =
         new ClusterUndo(
             state,

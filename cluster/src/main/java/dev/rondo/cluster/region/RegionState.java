@@ -79,11 +79,9 @@ public final class RegionState extends LeasedState {
     }
     List<NodeId> others =
         whole.others().stream()
-            .filter(
-                node ->
-                    isNear(node)
-                        || regions().find(region -> region.name().equals(dataCentreOf(node)))
-                            == null)
+            .filter(node ->
+                isNear(node)
+                    || regions().find(region -> region.name().equals(dataCentreOf(node))) == null)
             .toList();
     return others.equals(replicas)
         ? Placement.of(replicas)

@@ -275,12 +275,11 @@ public final class RegionStreams {
   /** A closed stream stays, because a write may still add to it. */
   private void forgetFormerRegions() {
     Regions regions = state.regions();
-    streams.forEach(
-        (number, stream) -> {
-          if (regions.find(region -> region.number() == number) == null) {
-            stream.close();
-          }
-        });
+    streams.forEach((number, stream) -> {
+      if (regions.find(region -> region.number() == number) == null) {
+        stream.close();
+      }
+    });
     for (long actor : hints.targets()) {
       NodeId target = new NodeId(actor);
       if (mayDeliverHints

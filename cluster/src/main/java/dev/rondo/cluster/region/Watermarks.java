@@ -91,9 +91,8 @@ final class Watermarks {
 
   private List<Doubt> inAllScopes(Function<RegionWatermark, List<NodeId>> senders) {
     List<Doubt> doubts = new ArrayList<>();
-    byScope.forEach(
-        (scope, watermark) ->
-            senders.apply(watermark).forEach(sender -> doubts.add(new Doubt(scope, sender))));
+    byScope.forEach((scope, watermark) ->
+        senders.apply(watermark).forEach(sender -> doubts.add(new Doubt(scope, sender))));
     return doubts;
   }
 
@@ -113,13 +112,12 @@ final class Watermarks {
     if (report.members() != digestOfMembers()) {
       return; // it may have confirmed writes of a sender that this node does not know
     }
-    byScope.forEach(
-        (scope, watermark) ->
-            watermark.reported(
-                member,
-                scope == CLUSTER ? report.ofCluster() : report.ofRegion(),
-                askedMillis,
-                nowMillis));
+    byScope.forEach((scope, watermark) ->
+        watermark.reported(
+            member,
+            scope == CLUSTER ? report.ofCluster() : report.ofRegion(),
+            askedMillis,
+            nowMillis));
     boolean isNear = state.isNear(member);
     for (int i = 0; i < Math.min(doubts.size(), report.evidence().size()); i++) {
       Doubt doubt = doubts.get(i);

@@ -410,15 +410,14 @@ public final class ClockComparison {
     }
     isDivided = divided;
     offsetsMillis()
-        .forEach(
-            (node, millis) -> {
-              boolean isWrong = Math.abs(millis) > TOLERANCE_MILLIS;
-              if (isWrong && named.add(node)) {
-                LOG.warn("{} is off by {}: correct it", nameOf(node), seconds(millis));
-              } else if (!isWrong && named.remove(node)) {
-                LOG.info("{} is right again", nameOf(node));
-              }
-            });
+        .forEach((node, millis) -> {
+          boolean isWrong = Math.abs(millis) > TOLERANCE_MILLIS;
+          if (isWrong && named.add(node)) {
+            LOG.warn("{} is off by {}: correct it", nameOf(node), seconds(millis));
+          } else if (!isWrong && named.remove(node)) {
+            LOG.info("{} is right again", nameOf(node));
+          }
+        });
   }
 
   private String nameOf(NodeId node) {

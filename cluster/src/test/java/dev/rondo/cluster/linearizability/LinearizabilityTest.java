@@ -278,7 +278,8 @@ final class LinearizabilityTest {
                   1980.000 ms  client       |-|             SET v198 -> OK
                   2006.000 ms  client           |-|         GET -> v199
                   2016.000 ms  client               |-|     GET -> v198
-              (%d other calls of this time do not explain them either)"""
+              (%d other calls of this time do not explain them either)\
+            """
                 .formatted(207 - first));
   }
 

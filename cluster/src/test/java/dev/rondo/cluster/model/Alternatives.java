@@ -58,11 +58,10 @@ final class Alternatives {
     SingleElement theirs = (SingleElement) other.elements();
     return IntStream.range(0, mine.siblings())
         .mapToObj(mine::dot)
-        .allMatch(
-            dot ->
-                other.version().clock().includes(dot)
-                    && IntStream.range(0, theirs.siblings())
-                        .mapToObj(theirs::dot)
-                        .noneMatch(dot::equals));
+        .allMatch(dot ->
+            other.version().clock().includes(dot)
+                && IntStream.range(0, theirs.siblings())
+                    .mapToObj(theirs::dot)
+                    .noneMatch(dot::equals));
   }
 }

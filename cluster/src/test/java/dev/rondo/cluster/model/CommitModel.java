@@ -389,11 +389,10 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
           && (state.values[key] == now.seen[key] || !has(Cure.INTENT_NEEDS_ITS_VERSION))
           && (state.intents[key] == NONE || !has(Cure.INTENT_SPARES_OTHER_INTENTS))) {
         State next =
-            next(
-                attempt -> {
-                  attempt.intentsInFlight &= ~(1 << key);
-                  attempt.intentKeys |= 1 << key;
-                });
+            next(attempt -> {
+              attempt.intentsInFlight &= ~(1 << key);
+              attempt.intentKeys |= 1 << key;
+            });
         next.intents[key] = id;
         if (!has(Cure.SCOPE_HAS_ITS_OWN_INTENT)) {
           next.intents[foreign(key)] = NONE;

@@ -20,11 +20,10 @@ final class Coverage {
   synchronized boolean add(Schedule schedule) {
     schedule
         .variants()
-        .forEach(
-            (name, variant) -> {
-              variant.values().forEach(value -> variants.add(name + "=" + value));
-              playedVariants.add(name + "=" + variant.played());
-            });
+        .forEach((name, variant) -> {
+          variant.values().forEach(value -> variants.add(name + "=" + value));
+          playedVariants.add(name + "=" + variant.played());
+        });
     Schedule.Place place = schedule.place();
     if (place != null) {
       places = place.size();

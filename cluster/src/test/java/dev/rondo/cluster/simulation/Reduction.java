@@ -73,10 +73,11 @@ final class Reduction {
   @Override
   public String toString() {
     return """
-        reduced from %d steps to %d in %d runs:
-        %sthese fail with: %s
-        run them again with:
-          %s"""
+    reduced from %d steps to %d in %d runs:
+    %sthese fail with: %s
+    run them again with:
+      %s\
+    """
         .formatted(
             original.schedule().steps().size(),
             steps().size(),

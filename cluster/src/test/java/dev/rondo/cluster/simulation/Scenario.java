@@ -24,11 +24,12 @@ public record Scenario(String testClass, String method, Consumer<Simulation> bod
     /** Describes the failure, with the command that repeats it. */
     String describe() {
       return """
-          seed %d failed after %d events, at %.3f ms: %s
-          run it again with:
-            %s
-          the last events:
-          %s"""
+      seed %d failed after %d events, at %.3f ms: %s
+      run it again with:
+        %s
+      the last events:
+      %s\
+      """
           .formatted(
               simulation.seed(),
               simulation.happened(),

@@ -29,13 +29,12 @@ public final class SimLog implements Log, Log.Source {
 
   @Override
   public synchronized Log open(LogReader.Receiver replay) {
-    framesByPosition.forEach(
-        (position, frame) -> {
-          if (position >= forced && !replay.isComplete(ByteCursor.wrap(frame))) {
-            throw new AssertionError("a frame was written before its bodies");
-          }
-          replay.frame(ByteCursor.wrap(frame));
-        });
+    framesByPosition.forEach((position, frame) -> {
+      if (position >= forced && !replay.isComplete(ByteCursor.wrap(frame))) {
+        throw new AssertionError("a frame was written before its bodies");
+      }
+      replay.frame(ByteCursor.wrap(frame));
+    });
     force();
     return this;
   }

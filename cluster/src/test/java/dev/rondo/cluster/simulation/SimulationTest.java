@@ -172,15 +172,14 @@ final class SimulationTest {
 
   @Test
   void failureReportsSeed() {
-    assertThatThrownBy(
-            () ->
-                Seeds.run(
-                    Seeds.count(3, 3),
-                    world -> {
-                      world.always("the seed is not 2", () -> world.seed() != 2);
-                      world.after(5, "something", () -> {});
-                      world.runFor(Duration.ofMillis(1));
-                    }))
+    assertThatThrownBy(() ->
+            Seeds.run(
+                Seeds.count(3, 3),
+                world -> {
+                  world.always("the seed is not 2", () -> world.seed() != 2);
+                  world.after(5, "something", () -> {});
+                  world.runFor(Duration.ofMillis(1));
+                }))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("seed 2 failed")
         .hasMessageContaining("does not hold: the seed is not 2")

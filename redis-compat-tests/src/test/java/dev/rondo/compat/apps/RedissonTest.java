@@ -163,20 +163,19 @@ class RedissonTest extends AppTestCase {
     int each = Effort.of(6, 25);
     List<Callable<Boolean>> tasks = new ArrayList<>();
     for (RedissonClient client : List.of(one, other, one, other)) {
-      tasks.add(
-          () -> {
-            for (int i = 0; i < each; i++) {
-              RLock lock = client.getLock("contention");
-              lock.lock();
-              try {
-                RMap<String, Integer> counts = client.getMap("contended");
-                counts.put("count", counts.getOrDefault("count", 0) + 1);
-              } finally {
-                lock.unlock();
-              }
-            }
-            return true;
-          });
+      tasks.add(() -> {
+        for (int i = 0; i < each; i++) {
+          RLock lock = client.getLock("contention");
+          lock.lock();
+          try {
+            RMap<String, Integer> counts = client.getMap("contended");
+            counts.put("count", counts.getOrDefault("count", 0) + 1);
+          } finally {
+            lock.unlock();
+          }
+        }
+        return true;
+      });
     }
     ExecutorService threads = Executors.newFixedThreadPool(tasks.size());
     try {

@@ -127,12 +127,11 @@ class ClusterLibrariesTest {
     assertThat(Program.run(LIMIT, "", create).output()).contains("All 16384 slots covered");
     for (RedisUnderTest node : nodes) {
       await("each range has a replica")
-          .until(
-              () ->
-                  call(node, "CLUSTER", "SLOTS").children().stream()
-                          .filter(range -> range.children().size() == 4)
-                          .count()
-                      == 3);
+          .until(() ->
+              call(node, "CLUSTER", "SLOTS").children().stream()
+                      .filter(range -> range.children().size() == 4)
+                      .count()
+                  == 3);
     }
     checkFreshClients();
   }
@@ -140,11 +139,8 @@ class ClusterLibrariesTest {
   private void checkFreshClients() throws IOException {
     fill();
     connect("");
-    forEach(
-        (name, library) ->
-            assertThat(answer(name, library::keys))
-                .as(name)
-                .containsExactlyInAnyOrderElementsOf(KEYS));
+    forEach((name, library) ->
+        assertThat(answer(name, library::keys)).as(name).containsExactlyInAnyOrderElementsOf(KEYS));
     forEach(this::checkListings);
     forEach(this::checkCommands);
   }
@@ -180,13 +176,9 @@ class ClusterLibrariesTest {
                 .map(other -> ":" + other)
                 .toArray(String[]::new);
         await("redirections")
-            .untilAsserted(
-                () ->
-                    assertThat(
-                            client
-                                .callAll(KEYS.stream().map(key -> List.of("GET", key)))
-                                .toString())
-                        .contains(others));
+            .untilAsserted(() ->
+                assertThat(client.callAll(KEYS.stream().map(key -> List.of("GET", key))).toString())
+                    .contains(others));
       }
     }
   }
@@ -221,12 +213,11 @@ class ClusterLibrariesTest {
         "phpredis" + suffix,
         new ExternalLibrary(
             "php", "-d", "display_errors=stderr", "src/test/php/cluster.php", "" + port));
-    forEach(
-        (name, library) -> {
-          if (name.endsWith(suffix) && !receivers.containsKey(name)) {
-            named(name, CHANNELS).forEach(library::subscribe);
-          }
-        });
+    forEach((name, library) -> {
+      if (name.endsWith(suffix) && !receivers.containsKey(name)) {
+        named(name, CHANNELS).forEach(library::subscribe);
+      }
+    });
   }
 
   private void checkListings(String name, ClusterLibrary library) {
@@ -250,19 +241,17 @@ class ClusterLibrariesTest {
     ClusterLibrary subscriber = libraries.get(receiver);
     await(name + " subscribes once")
         .ignoreExceptions()
-        .untilAsserted(
-            () -> {
-              subscriber.takeMessages(); // redis-py reconnects only while it reads
-              assertThat(subscribed(receiver)).containsExactlyInAnyOrderElementsOf(channels);
-            });
+        .untilAsserted(() -> {
+          subscriber.takeMessages(); // redis-py reconnects only while it reads
+          assertThat(subscribed(receiver)).containsExactlyInAnyOrderElementsOf(channels);
+        });
     channels.forEach(library::publish);
     List<String> messages = new ArrayList<>();
     await(name + " gets each message once")
-        .untilAsserted(
-            () -> {
-              messages.addAll(subscriber.takeMessages());
-              assertThat(messages).containsExactlyInAnyOrderElementsOf(channels);
-            });
+        .untilAsserted(() -> {
+          messages.addAll(subscriber.takeMessages());
+          assertThat(messages).containsExactlyInAnyOrderElementsOf(channels);
+        });
   }
 
   /** A library's channels, once for each node on which it has subscribed to them. */

@@ -81,16 +81,15 @@ public final class CompatibilityTable {
     Map<String, Replay.Outcome> different = new TreeMap<>();
     List<String> missing = new ArrayList<>();
     List<String> untried = new ArrayList<>();
-    outcomes.forEach(
-        (name, outcome) -> {
-          if (outcome.isMissing) {
-            missing.add(name);
-          } else if (outcome.different > 0) {
-            different.put(name, outcome);
-          } else {
-            same.add(name);
-          }
-        });
+    outcomes.forEach((name, outcome) -> {
+      if (outcome.isMissing) {
+        missing.add(name);
+      } else if (outcome.different > 0) {
+        different.put(name, outcome);
+      } else {
+        same.add(name);
+      }
+    });
     for (String name : documented()) {
       if (!outcomes.containsKey(name)) {
         (isMissing(name) ? missing : untried).add(name);
@@ -98,17 +97,16 @@ public final class CompatibilityTable {
     }
     section("like Redis", same);
     out.printf("%ndifferent: %d%n", different.size());
-    different.forEach(
-        (name, outcome) ->
-            out.printf(
-                "%s%s: %d of %d answers%n%s%s%s%n",
-                INDENT,
-                name,
-                outcome.different,
-                outcome.different + outcome.same,
-                INDENT,
-                INDENT,
-                outcome.example));
+    different.forEach((name, outcome) ->
+        out.printf(
+            "%s%s: %d of %d answers%n%s%s%s%n",
+            INDENT,
+            name,
+            outcome.different,
+            outcome.different + outcome.same,
+            INDENT,
+            INDENT,
+            outcome.example));
     section("missing", missing);
     section("not tried, because they concern more than some keys or wait for others", untried);
   }

@@ -366,10 +366,9 @@ final class Normalization {
             && b.type() == '*'
             && a.children().size() == b.children().size()
             && IntStream.range(0, a.children().size())
-                .allMatch(
-                    i ->
-                        a.children().get(i).equals(b.children().get(i))
-                            || equivalent.test(a.children().get(i), b.children().get(i)));
+                .allMatch(i ->
+                    a.children().get(i).equals(b.children().get(i))
+                        || equivalent.test(a.children().get(i), b.children().get(i)));
   }
 
   private static Reply upToZeroByte(Reply item) {

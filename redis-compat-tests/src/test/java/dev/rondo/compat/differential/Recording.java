@@ -100,11 +100,10 @@ record Recording(List<List<Exchange>> groups) {
             String.join(
                 BETWEEN_COMMANDS,
                 exchange.commands().stream()
-                    .map(
-                        command ->
-                            String.join(
-                                BETWEEN_WORDS,
-                                command.words().stream().map(Transcript::escape).toList()))
+                    .map(command ->
+                        String.join(
+                            BETWEEN_WORDS,
+                            command.words().stream().map(Transcript::escape).toList()))
                     .toList()));
         out.append('\n').append(Transcript.escape(exchange.reply().encode())).append('\n');
       }

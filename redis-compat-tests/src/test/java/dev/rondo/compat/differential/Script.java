@@ -126,15 +126,14 @@ record Script(List<Part> parts, Set<String> keys) {
   List<Part> readingBack() {
     return keys.stream()
         .sorted()
-        .flatMap(
-            key ->
-                Stream.of(
-                    Command.of("TYPE", key),
-                    Command.of("GET", key),
-                    Command.of("HGETALL", key),
-                    Command.of("SMEMBERS", key),
-                    Command.of("ZRANGE", key, "0", "-1", "WITHSCORES"),
-                    Command.of("LRANGE", key, "0", "-1")))
+        .flatMap(key ->
+            Stream.of(
+                Command.of("TYPE", key),
+                Command.of("GET", key),
+                Command.of("HGETALL", key),
+                Command.of("SMEMBERS", key),
+                Command.of("ZRANGE", key, "0", "-1", "WITHSCORES"),
+                Command.of("LRANGE", key, "0", "-1")))
         .map(command -> new Part(List.of(command)))
         .toList();
   }

@@ -32,18 +32,17 @@ record Documented(String group, String name, String since, boolean isContainer) 
 
   private static void add(Reply docs, Map<String, Documented> all) {
     fields(docs)
-        .forEach(
-            (name, doc) -> {
-              Map<String, Reply> about = fields(doc);
-              Reply subcommands = about.get("subcommands");
-              all.put(
-                  name,
-                  new Documented(
-                      text(about, "group"), name, text(about, "since"), subcommands != null));
-              if (subcommands != null) {
-                add(subcommands, all);
-              }
-            });
+        .forEach((name, doc) -> {
+          Map<String, Reply> about = fields(doc);
+          Reply subcommands = about.get("subcommands");
+          all.put(
+              name,
+              new Documented(
+                  text(about, "group"), name, text(about, "since"), subcommands != null));
+          if (subcommands != null) {
+            add(subcommands, all);
+          }
+        });
   }
 
   private static Map<String, Reply> fields(Reply map) {

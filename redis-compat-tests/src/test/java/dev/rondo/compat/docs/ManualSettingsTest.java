@@ -162,11 +162,10 @@ class ManualSettingsTest {
     PID.matcher(started.output())
         .results()
         .flatMap(ready -> ProcessHandle.of(Long.parseLong(ready.group(1))).stream())
-        .forEach(
-            node -> {
-              node.destroyForcibly();
-              node.onExit().orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS).join();
-            });
+        .forEach(node -> {
+          node.destroyForcibly();
+          node.onExit().orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS).join();
+        });
     assertThat(started.output()).as("%s %s", environment, words).containsPattern(PID);
   }
 }

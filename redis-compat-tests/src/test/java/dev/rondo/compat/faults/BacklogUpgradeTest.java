@@ -115,13 +115,12 @@ class BacklogUpgradeTest {
       try (RawClient client = node.connect()) {
         await()
             .atMost(LIMIT)
-            .untilAsserted(
-                () ->
-                    assertThat(
-                            client.callAll(
-                                IntStream.range(0, SESSIONS)
-                                    .mapToObj(i -> List.of("AT", "ONE", "HLEN", "session:" + i))))
-                        .containsOnly(Reply.line(":" + (3 + visits))));
+            .untilAsserted(() ->
+                assertThat(
+                        client.callAll(
+                            IntStream.range(0, SESSIONS)
+                                .mapToObj(i -> List.of("AT", "ONE", "HLEN", "session:" + i))))
+                    .containsOnly(Reply.line(":" + (3 + visits))));
       }
     }
   }

@@ -138,11 +138,10 @@ final class CentresDrill implements AutoCloseable {
     check("the centres are far from each other", roundTripMillis >= FAR_MILLIS);
     awaitAllUp();
     for (int node : new int[] {EAST, WEST}) {
-      LOCAL.forEach(
-          (name, kind) ->
-              Awaitility.await(name + " does not wait for the other centre")
-                  .atMost(LIMIT)
-                  .until(() -> fastest("far apart", node, name, kind, REQUESTS) < FAR_MILLIS));
+      LOCAL.forEach((name, kind) ->
+          Awaitility.await(name + " does not wait for the other centre")
+              .atMost(LIMIT)
+              .until(() -> fastest("far apart", node, name, kind, REQUESTS) < FAR_MILLIS));
       check(
           "EACH_QUORUM hears of the other centre",
           fastest("far apart", node, "EACH_QUORUM SET", EACH_QUORUM_SET, FAR_REQUESTS)
@@ -234,10 +233,9 @@ final class CentresDrill implements AutoCloseable {
       int node = i;
       Awaitility.await("node " + i + " has what both centres wrote")
           .atMost(LIMIT)
-          .until(
-              () ->
-                  call(node, "AT", "ONE", "GET", "both").equals(Reply.bulk("of " + WEST))
-                      && call(node, "AT", "ONE", "SCARD", "set").integer() == 2);
+          .until(() ->
+              call(node, "AT", "ONE", "GET", "both").equals(Reply.bulk("of " + WEST))
+                  && call(node, "AT", "ONE", "SCARD", "set").integer() == 2);
     }
   }
 

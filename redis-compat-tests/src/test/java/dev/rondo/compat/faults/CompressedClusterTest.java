@@ -112,12 +112,11 @@ class CompressedClusterTest {
   private void writeUntilDictionariesChange(RondoProcess through, RondoProcess watched) {
     Set<Double> seen = new HashSet<>(Set.of(0.0));
     retrying()
-        .until(
-            () -> {
-              writeBatch(through);
-              seen.add(figure(watched, "current_dictionary"));
-              return seen.size() > 2 && figure(watched, "ratio") > 1.5;
-            });
+        .until(() -> {
+          writeBatch(through);
+          seen.add(figure(watched, "current_dictionary"));
+          return seen.size() > 2 && figure(watched, "ratio") > 1.5;
+        });
   }
 
   /**
@@ -146,24 +145,21 @@ class CompressedClusterTest {
   /** At level ONE, a node answers from its own copy, which may lag for a moment. */
   private void awaitAllSessions(RondoProcess node, String level) {
     retrying()
-        .untilAsserted(
-            () -> {
-              try (Jedis jedis = connect(node)) {
-                jedis.sendCommand(() -> "CONSISTENCY".getBytes(StandardCharsets.US_ASCII), level);
-                Map<String, Response<String>> replies = new HashMap<>();
-                try (Pipeline pipeline = jedis.pipelined()) {
-                  model
-                      .keySet()
-                      .forEach(
-                          key ->
-                              replies.put(
-                                  key,
-                                  isHash(key) ? pipeline.hget(key, "context") : pipeline.get(key)));
-                }
-                model.forEach(
-                    (key, value) -> assertThat(replies.get(key).get()).as(key).isEqualTo(value));
-              }
-            });
+        .untilAsserted(() -> {
+          try (Jedis jedis = connect(node)) {
+            jedis.sendCommand(() -> "CONSISTENCY".getBytes(StandardCharsets.US_ASCII), level);
+            Map<String, Response<String>> replies = new HashMap<>();
+            try (Pipeline pipeline = jedis.pipelined()) {
+              model
+                  .keySet()
+                  .forEach(key ->
+                      replies.put(
+                          key, isHash(key) ? pipeline.hget(key, "context") : pipeline.get(key)));
+            }
+            model.forEach(
+                (key, value) -> assertThat(replies.get(key).get()).as(key).isEqualTo(value));
+          }
+        });
   }
 
   private static List<Path> dictionaries(RondoProcess node) throws IOException {

@@ -91,10 +91,8 @@ final class CutDrill implements AutoCloseable {
   private void awaitLogOfLinkEnds(String text) {
     Awaitility.await(text)
         .atMost(LIMIT)
-        .until(
-            () ->
-                nodes.subList(0, 2).stream()
-                    .allMatch(node -> node.outputTail(4_000).contains(text)));
+        .until(() ->
+            nodes.subList(0, 2).stream().allMatch(node -> node.outputTail(4_000).contains(text)));
   }
 
   private void oneIsCutOffUnderLoad() throws InterruptedException {
@@ -149,11 +147,10 @@ final class CutDrill implements AutoCloseable {
       int node = i;
       Awaitility.await("node " + i + " has all fields and members")
           .atMost(LIMIT)
-          .until(
-              () ->
-                  sorted(node, "HKEYS", "hash").equals(List.of("before", "side0", "side" + CUT))
-                      && sorted(node, "SMEMBERS", "set")
-                          .equals(List.of("before", "side0", "side" + CUT)));
+          .until(() ->
+              sorted(node, "HKEYS", "hash").equals(List.of("before", "side0", "side" + CUT))
+                  && sorted(node, "SMEMBERS", "set")
+                      .equals(List.of("before", "side0", "side" + CUT)));
     }
     System.out.println(
         "both sides of a cut wrote: SIBLINGS showed both, RESOLVE settled it;"

@@ -200,13 +200,11 @@ class LostClusterTest {
     Random random = new Random(from);
     Stream<List<String>> commands =
         IntStream.range(from, to)
-            .mapToObj(
-                i -> {
-                  byte[] incompressible = new byte[VALUE_BYTES * 3 / 4];
-                  random.nextBytes(incompressible);
-                  return List.of(
-                      "SET", "k" + i, Base64.getEncoder().encodeToString(incompressible));
-                });
+            .mapToObj(i -> {
+              byte[] incompressible = new byte[VALUE_BYTES * 3 / 4];
+              random.nextBytes(incompressible);
+              return List.of("SET", "k" + i, Base64.getEncoder().encodeToString(incompressible));
+            });
     assertThat(client.callAll(commands)).containsOnly(Reply.line("+OK"));
   }
 

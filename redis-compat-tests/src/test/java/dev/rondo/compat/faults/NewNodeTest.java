@@ -56,9 +56,7 @@ class NewNodeTest {
     return ChangingRing.call(node, "CLIENT", "LIST")
         .string()
         .lines()
-        .anyMatch(
-            line ->
-                line.toLowerCase(Locale.ROOT).contains("name=" + client)
-                    && line.contains(" cmd=get "));
+        .anyMatch(line ->
+            line.toLowerCase(Locale.ROOT).contains("name=" + client) && line.contains(" cmd=get "));
   }
 }

@@ -84,11 +84,8 @@ class PlannedStopTest {
         RawClient other = cluster.node(1).connect()) {
       worker.send("BLPOP", "jobs", "0");
       Awaitility.await()
-          .until(
-              () ->
-                  ChangingRing.call(node, "INFO", "clients")
-                      .string()
-                      .contains("blocked_clients:1"));
+          .until(() ->
+              ChangingRing.call(node, "INFO", "clients").string().contains("blocked_clients:1"));
 
       node.shutDown();
 

@@ -101,11 +101,10 @@ final class QueuesDrill implements AutoCloseable {
     long begun = System.nanoTime();
     Map<String, Integer> before = new HashMap<>();
     QueueApplication.QUEUES.forEach(queue -> before.put(queue, application.done(queue).size()));
-    before.forEach(
-        (queue, count) ->
-            awaitChecking(
-                queue + " works while " + phase,
-                () -> application.done(queue).size() >= count + JOBS_OF_A_PHASE));
+    before.forEach((queue, count) ->
+        awaitChecking(
+            queue + " works while " + phase,
+            () -> application.done(queue).size() >= count + JOBS_OF_A_PHASE));
     System.out.printf(
         "%s: %d jobs of each queue in %d ms%n",
         phase, JOBS_OF_A_PHASE, Duration.ofNanos(System.nanoTime() - begun).toMillis());

@@ -42,12 +42,14 @@ final class RecordedClients extends Workload {
   private static final String GET_AND_SET =
       """
       local old = redis.call('GET', KEYS[1]) or '(nil)'
-      return old .. ', ' .. redis.call('SET', KEYS[1], ARGV[1]).ok""";
+      return old .. ', ' .. redis.call('SET', KEYS[1], ARGV[1]).ok\
+      """;
 
   private static final String DELETE_IF_EQUAL =
       """
       if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) end
-      return 0""";
+      return 0\
+      """;
 
   /**
    * What a client sends.
@@ -96,19 +98,18 @@ final class RecordedClients extends Workload {
   @Override
   void check(RoamingClient reader) {
     Linearizability check = new Linearizability(EXPIRY_TOLERANCE);
-    histories.forEach(
-        (key, history) -> {
-          String contradiction;
-          try {
-            contradiction = check.contradiction(List.copyOf(history));
-          } catch (IllegalStateException undecided) {
-            contradiction = undecided.getMessage();
-          }
-          if (contradiction != null) {
-            history.forEach(System.out::println);
-            violation("%s: %s", key, contradiction);
-          }
-        });
+    histories.forEach((key, history) -> {
+      String contradiction;
+      try {
+        contradiction = check.contradiction(List.copyOf(history));
+      } catch (IllegalStateException undecided) {
+        contradiction = undecided.getMessage();
+      }
+      if (contradiction != null) {
+        history.forEach(System.out::println);
+        violation("%s: %s", key, contradiction);
+      }
+    });
   }
 
   private final class Client {

@@ -121,12 +121,11 @@ final class ReliableQueue extends Workload {
       String list = list(i);
       List<String> left = items(reader, list);
       found.addAll(left);
-      unfinished.forEach(
-          (job, itsList) -> {
-            if (itsList.equals(list)) {
-              left.remove(job);
-            }
-          });
+      unfinished.forEach((job, itsList) -> {
+        if (itsList.equals(list)) {
+          left.remove(job);
+        }
+      });
       int unknown = unknownMoves.getOrDefault(list, 0);
       if (left.size() > unknown) {
         violation("%s holds %s after %d moves with an unknown outcome", list, left, unknown);

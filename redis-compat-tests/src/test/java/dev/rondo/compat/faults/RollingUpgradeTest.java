@@ -295,19 +295,17 @@ class RollingUpgradeTest {
   private void awaitMetadata(RondoProcess node) {
     await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () -> {
-              try (RawClient client = node.connect()) {
-                assertThat(client.call("FCALL", "f", "0")).isEqualTo(number(metadataChanges));
-                assertThat(
-                        client
-                            .call("CONFIG", "GET", "slowlog-max-len", "notify-keyspace-events")
-                            .children())
-                    .contains(Reply.bulk("" + metadataChanges), Reply.bulk(eventSetting()));
-                assertThat(client.call("AUTH", "shop", "p" + metadataChanges).string())
-                    .isEqualTo("OK");
-              }
-            });
+        .untilAsserted(() -> {
+          try (RawClient client = node.connect()) {
+            assertThat(client.call("FCALL", "f", "0")).isEqualTo(number(metadataChanges));
+            assertThat(
+                    client
+                        .call("CONFIG", "GET", "slowlog-max-len", "notify-keyspace-events")
+                        .children())
+                .contains(Reply.bulk("" + metadataChanges), Reply.bulk(eventSetting()));
+            assertThat(client.call("AUTH", "shop", "p" + metadataChanges).string()).isEqualTo("OK");
+          }
+        });
   }
 
   private void countInTwoSlots(RondoProcess node) {
@@ -428,12 +426,11 @@ class RollingUpgradeTest {
     try (RawClient client = node.connect()) {
       await()
           .atMost(LIMIT)
-          .untilAsserted(
-              () -> {
-                assertThat(client.call("AT", "ONE", "HLEN", "large")).isEqualTo(number(FIELDS + 1));
-                assertThat(client.call("AT", "ONE", "BITCOUNT", "bits")).isEqualTo(number(uses));
-                assertThat(client.call("AT", "ONE", "LLEN", "{t}b")).isEqualTo(number(uses));
-              });
+          .untilAsserted(() -> {
+            assertThat(client.call("AT", "ONE", "HLEN", "large")).isEqualTo(number(FIELDS + 1));
+            assertThat(client.call("AT", "ONE", "BITCOUNT", "bits")).isEqualTo(number(uses));
+            assertThat(client.call("AT", "ONE", "LLEN", "{t}b")).isEqualTo(number(uses));
+          });
     }
   }
 
@@ -442,10 +439,9 @@ class RollingUpgradeTest {
       client.call("AT", "ALL", "SET", "new", "first");
       Reply created = field(cluster.node(0), "created");
       await()
-          .until(
-              () ->
-                  !client.call("AT", "ALL", "SET", "new", "later").isError()
-                      && !field(cluster.node(0), "changed").equals(created));
+          .until(() ->
+              !client.call("AT", "ALL", "SET", "new", "later").isError()
+                  && !field(cluster.node(0), "changed").equals(created));
       assertThat(cluster.nodes())
           .allSatisfy(node -> assertThat(field(node, "created")).isEqualTo(created));
     }

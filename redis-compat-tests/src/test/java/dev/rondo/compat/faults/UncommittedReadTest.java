@@ -88,14 +88,13 @@ class UncommittedReadTest {
             .orElseThrow();
     Awaitility.await()
         .atMost(Duration.ofSeconds(30))
-        .until(
-            () -> {
-              thread.suspend();
-              boolean isIdle = thread.status() == ThreadReference.THREAD_STATUS_WAIT;
-              if (!isIdle) {
-                thread.resume();
-              }
-              return isIdle;
-            });
+        .until(() -> {
+          thread.suspend();
+          boolean isIdle = thread.status() == ThreadReference.THREAD_STATUS_WAIT;
+          if (!isIdle) {
+            thread.resume();
+          }
+          return isIdle;
+        });
   }
 }

@@ -114,11 +114,10 @@ class UndoFlushUnderLoadTest {
     }
     await()
         .atMost(LIMIT)
-        .until(
-            () -> {
-              ends.forEach(end -> end.getNow(null)); // throws if a client has failed
-              return clients.stream().allMatch(client -> client.rounds.get() >= client.target);
-            });
+        .until(() -> {
+          ends.forEach(end -> end.getNow(null)); // throws if a client has failed
+          return clients.stream().allMatch(client -> client.rounds.get() >= client.target);
+        });
   }
 
   /** It has keys of its own, in many slots, and counts what was acknowledged. */

@@ -54,12 +54,11 @@ final class Contents {
           case "hash" ->
               texts(client.call("HKEYS", key))
                   .sorted()
-                  .map(
-                      field ->
-                          List.of(
-                              field,
-                              client.call("HGET", key, field).encode(),
-                              client.call("HPEXPIRETIME", key, "FIELDS", "1", field).encode()))
+                  .map(field ->
+                      List.of(
+                          field,
+                          client.call("HGET", key, field).encode(),
+                          client.call("HPEXPIRETIME", key, "FIELDS", "1", field).encode()))
                   .toList();
           case "stream" -> streamOf(client, key);
           default -> throw new AssertionError("unknown type " + type);
@@ -93,10 +92,9 @@ final class Contents {
             keys.stream()
                 .filter(key -> !Objects.equals(actual.get(key), expected.get(key)))
                 .limit(5)
-                .map(
-                    key ->
-                        "%s is%n%.600s%nand not%n%.600s"
-                            .formatted(key, actual.get(key), expected.get(key))))
+                .map(key ->
+                    "%s is%n%.600s%nand not%n%.600s"
+                        .formatted(key, actual.get(key), expected.get(key))))
         .as(what)
         .isEmpty();
     assertThat(expected).as(what).isNotEmpty();

@@ -61,12 +61,11 @@ class MigrationDifferentialTest {
     long endNanos = System.nanoTime() + SOAK.toNanos();
     Kind[] kinds = Kind.values();
     return IntStream.iterate(0, i -> i < kinds.length || System.nanoTime() < endNanos, i -> i + 1)
-        .mapToObj(
-            i -> {
-              Kind kind = kinds[i % kinds.length];
-              long seed = Long.getLong("rondo.seed", new Random().nextLong());
-              return DynamicTest.dynamicTest(kind + ", seed " + seed, () -> migrate(kind, seed));
-            });
+        .mapToObj(i -> {
+          Kind kind = kinds[i % kinds.length];
+          long seed = Long.getLong("rondo.seed", new Random().nextLong());
+          return DynamicTest.dynamicTest(kind + ", seed " + seed, () -> migrate(kind, seed));
+        });
   }
 
   private void migrate(Kind kind, long seed) throws IOException, InterruptedException {

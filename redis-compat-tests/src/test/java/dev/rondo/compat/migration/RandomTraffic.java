@@ -117,11 +117,10 @@ final class RandomTraffic implements AutoCloseable {
     Awaitility.await()
         .atMost(RunningCopy.LIMIT)
         .pollInSameThread()
-        .until(
-            () -> {
-              send(20);
-              return condition.call();
-            });
+        .until(() -> {
+          send(20);
+          return condition.call();
+        });
   }
 
   private void run(List<List<String>> batch) {

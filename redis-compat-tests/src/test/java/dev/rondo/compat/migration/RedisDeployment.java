@@ -117,12 +117,11 @@ final class RedisDeployment implements AutoCloseable {
   void failOver(RandomTraffic toOldMaster, boolean killsOldMaster) {
     RedisProcess replica = processes.get(1);
     toOldMaster.sendUntil(() -> replies(entry(), "SENTINEL FAILOVER " + MASTER_NAME, "+OK"));
-    toOldMaster.sendUntil(
-        () ->
-            replies(
-                entry(),
-                "SENTINEL GET-MASTER-ADDR-BY-NAME " + MASTER_NAME,
-                "\n" + replica.port() + "\r"));
+    toOldMaster.sendUntil(() ->
+        replies(
+            entry(),
+            "SENTINEL GET-MASTER-ADDR-BY-NAME " + MASTER_NAME,
+            "\n" + replica.port() + "\r"));
     if (killsOldMaster) {
       masters.get(0).kill9();
     }

@@ -100,10 +100,9 @@ public abstract class AgainstEachServer {
           .call("CLIENT", "LIST")
           .string()
           .lines()
-          .anyMatch(
-              line ->
-                  line.contains(" name=" + clientName + " ")
-                      && line.contains(" cmd=" + lastCommand + " "));
+          .anyMatch(line ->
+              line.contains(" name=" + clientName + " ")
+                  && line.contains(" cmd=" + lastCommand + " "));
     }
   }
 

@@ -36,9 +36,8 @@ public enum Pairing {
       Class<?> tests = context.getRequiredTestClass();
       OrdinaryPairings fewer = tests.getAnnotation(OrdinaryPairings.class);
       return Stream.of(fewer == null || Effort.IS_FULL ? values() : fewer.value())
-          .filter(
-              pairing ->
-                  pairing != CLUSTER_CLIENT || tests.isAnnotationPresent(ClusterClientsToo.class))
+          .filter(pairing ->
+              pairing != CLUSTER_CLIENT || tests.isAnnotationPresent(ClusterClientsToo.class))
           .map(Arguments::of);
     }
   }

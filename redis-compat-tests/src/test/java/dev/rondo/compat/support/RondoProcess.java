@@ -124,10 +124,9 @@ public final class RondoProcess extends ServerProcess {
   public static List<RondoProcess> startAll(int count, IntFunction<RondoProcess> start) {
     List<CompletableFuture<RondoProcess>> nodes =
         IntStream.range(0, count)
-            .mapToObj(
-                i ->
-                    CompletableFuture.supplyAsync(
-                        () -> start.apply(i), task -> new Thread(task).start()))
+            .mapToObj(i ->
+                CompletableFuture.supplyAsync(
+                    () -> start.apply(i), task -> new Thread(task).start()))
             .toList();
     try {
       return nodes.stream().map(CompletableFuture::join).toList();
@@ -143,9 +142,8 @@ public final class RondoProcess extends ServerProcess {
   public static void closeAll(List<RondoProcess> nodes) {
     CompletableFuture.allOf(
             nodes.stream()
-                .map(
-                    node ->
-                        CompletableFuture.runAsync(node::close, task -> new Thread(task).start()))
+                .map(node ->
+                    CompletableFuture.runAsync(node::close, task -> new Thread(task).start()))
                 .toArray(CompletableFuture<?>[]::new))
         .join();
   }

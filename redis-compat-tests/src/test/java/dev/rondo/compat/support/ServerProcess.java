@@ -269,10 +269,9 @@ abstract class ServerProcess implements RedisUnderTest {
     }
 
     complaint(outputTail(MAX_CHECKED_BYTES))
-        .ifPresent(
-            text -> {
-              throw new IllegalStateException(this + ": " + text);
-            });
+        .ifPresent(text -> {
+          throw new IllegalStateException(this + ": " + text);
+        });
   }
 
   private void deleteData() throws IOException {

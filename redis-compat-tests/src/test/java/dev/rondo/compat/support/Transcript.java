@@ -47,13 +47,12 @@ public final class Transcript {
   public static String unescape(String text) {
     return ESCAPED
         .matcher(text)
-        .replaceAll(
-            match -> {
-              String code = match.group(2);
-              return code == null
-                  ? "\\\\"
-                  : Matcher.quoteReplacement(String.valueOf((char) Integer.parseInt(code, 16)));
-            });
+        .replaceAll(match -> {
+          String code = match.group(2);
+          return code == null
+              ? "\\\\"
+              : Matcher.quoteReplacement(String.valueOf((char) Integer.parseInt(code, 16)));
+        });
   }
 
   /** Text for bytes. Blanks are escaped, too, because two of them separate arguments. */

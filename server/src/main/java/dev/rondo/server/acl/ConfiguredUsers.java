@@ -105,20 +105,19 @@ record ConfiguredUsers(List<User> defined, String password, boolean hasAclFile) 
     boolean isOld = !edit.ignored().isEmpty() && edit.changes().isEmpty();
     boolean isMissing = !hasAclFile && defined.isEmpty();
     Set<String> kept = fingerprints().keySet();
-    before.forEach(
-        (name, fingerprint) -> {
-          User now = current.get(name);
-          if (now == null || kept.contains(name) || name.equals(User.DEFAULT)) {
-            return;
-          }
-          boolean isRecreated =
-              history.wasDeleted(name) && !CredentialHistory.fingerprint(now).equals(fingerprint);
-          if (isOld || isMissing || isRecreated) {
-            edit.ignored().add(name);
-          } else {
-            edit.changes().put(name, Optional.empty());
-          }
-        });
+    before.forEach((name, fingerprint) -> {
+      User now = current.get(name);
+      if (now == null || kept.contains(name) || name.equals(User.DEFAULT)) {
+        return;
+      }
+      boolean isRecreated =
+          history.wasDeleted(name) && !CredentialHistory.fingerprint(now).equals(fingerprint);
+      if (isOld || isMissing || isRecreated) {
+        edit.ignored().add(name);
+      } else {
+        edit.changes().put(name, Optional.empty());
+      }
+    });
   }
 
   /** A missing password is no change, so that a forgotten variable does not open the cluster. */

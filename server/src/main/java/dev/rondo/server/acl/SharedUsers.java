@@ -193,16 +193,15 @@ public final class SharedUsers implements Users.Journal, Sharing {
   @GuardedBy("users")
   private void decodeChanges() {
     Map<String, Item> items = versions.merged();
-    items.forEach(
-        (name, item) -> {
-          if (!item.equals(decoded.get(name))) {
-            String rules = item.text();
-            User user = rules == null ? null : decode(name, rules);
-            stored.compute(name, (same, before) -> user);
-            history.add(name, user);
-            ignored.remove(name);
-          }
-        });
+    items.forEach((name, item) -> {
+      if (!item.equals(decoded.get(name))) {
+        String rules = item.text();
+        User user = rules == null ? null : decode(name, rules);
+        stored.compute(name, (same, before) -> user);
+        history.add(name, user);
+        ignored.remove(name);
+      }
+    });
     decoded = items;
   }
 

@@ -53,10 +53,9 @@ public record UserVersion(
         .sorted(Comparator.comparingLong(subject -> -revoked.getOrDefault(subject, 0L)))
         .skip(MAX_REVOKED_PASSWORDS)
         .toList()
-        .forEach(
-            old ->
-                revoked.merge(
-                    Part.PASSWORDS.name(), Objects.requireNonNull(revoked.remove(old)), Math::max));
+        .forEach(old ->
+            revoked.merge(
+                Part.PASSWORDS.name(), Objects.requireNonNull(revoked.remove(old)), Math::max));
     return new UserVersion(node, seen, revoked, rules);
   }
 
@@ -73,10 +72,9 @@ public record UserVersion(
     kept.forEach(subjects::remove);
     for (String rule : rules) {
       revokedBy(rule)
-          .forEach(
-              part ->
-                  subjects.add(
-                      part == Part.PASSWORDS && !kept.isEmpty() ? OTHER_PASSWORDS : part.name()));
+          .forEach(part ->
+              subjects.add(
+                  part == Part.PASSWORDS && !kept.isEmpty() ? OTHER_PASSWORDS : part.name()));
       if (rule.startsWith(">") || rule.startsWith("#")) {
         subjects.add(Grants.NOPASS);
       }
@@ -147,12 +145,11 @@ public record UserVersion(
   private static Grants revoke(
       Grants grants, Set<String> subjects, Grants ofRevoker, boolean withReplacements) {
     List<String> passwords = new ArrayList<>(grants.get(Part.PASSWORDS));
-    passwords.removeIf(
-        each ->
-            !ofRevoker.get(Part.PASSWORDS).contains(each)
-                && (subjects.contains(each)
-                    || (subjects.contains(OTHER_PASSWORDS)
-                        && (withReplacements || each.equals(Grants.NOPASS)))));
+    passwords.removeIf(each ->
+        !ofRevoker.get(Part.PASSWORDS).contains(each)
+            && (subjects.contains(each)
+                || (subjects.contains(OTHER_PASSWORDS)
+                    && (withReplacements || each.equals(Grants.NOPASS)))));
     Grants left = grants.with(Part.PASSWORDS, passwords);
     for (Part part : Part.values()) {
       left = subjects.contains(part.name()) ? left.limitedTo(ofRevoker, part) : left;

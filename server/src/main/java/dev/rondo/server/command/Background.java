@@ -48,16 +48,15 @@ public record Background(Executor executor) {
               + call.spec().name().replace('|', ' ').toUpperCase(Locale.ROOT)
               + " takes too long for a transaction");
     }
-    executor.execute(
-        () -> {
-          Reply reply;
-          try {
-            reply = work.get();
-          } catch (RuntimeException e) {
-            call.fail(e);
-            return;
-          }
-          next.accept(reply);
-        });
+    executor.execute(() -> {
+      Reply reply;
+      try {
+        reply = work.get();
+      } catch (RuntimeException e) {
+        call.fail(e);
+        return;
+      }
+      next.accept(reply);
+    });
   }
 }

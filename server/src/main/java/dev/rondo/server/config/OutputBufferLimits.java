@@ -85,15 +85,14 @@ public record OutputBufferLimits(Map<ClientClass, Limit> byClass) {
         @Override
         public List<List<String>> fileLines(OutputBufferLimits value) {
           return List.of(ClientClass.values()).stream()
-              .map(
-                  clientClass -> {
-                    Limit limit = value.of(clientClass);
-                    return List.of(
-                        clientClass.text,
-                        Long.toString(limit.hardBytes()),
-                        Long.toString(limit.softBytes()),
-                        Long.toString(limit.softSeconds()));
-                  })
+              .map(clientClass -> {
+                Limit limit = value.of(clientClass);
+                return List.of(
+                    clientClass.text,
+                    Long.toString(limit.hardBytes()),
+                    Long.toString(limit.softBytes()),
+                    Long.toString(limit.softSeconds()));
+              })
               .toList();
         }
 

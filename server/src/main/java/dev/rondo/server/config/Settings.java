@@ -64,12 +64,11 @@ public final class Settings {
     Map<String, Setting<?>> byName = new HashMap<>();
     for (Setting<?> setting : ALL) {
       Stream.concat(Stream.of(setting.name()), setting.aliases().stream())
-          .forEach(
-              name -> {
-                if (byName.put(name, setting) != null) {
-                  throw new IllegalStateException("setting declared twice: " + name);
-                }
-              });
+          .forEach(name -> {
+            if (byName.put(name, setting) != null) {
+              throw new IllegalStateException("setting declared twice: " + name);
+            }
+          });
     }
     return Map.copyOf(byName);
   }

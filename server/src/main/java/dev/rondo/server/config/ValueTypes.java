@@ -139,11 +139,10 @@ final class ValueTypes {
             choices.stream()
                 .filter(value -> text.apply(value).equalsIgnoreCase(word))
                 .findFirst()
-                .orElseThrow(
-                    () ->
-                        new InvalidSettingException(
-                            "argument(s) must be one of the following: "
-                                + choices.stream().map(text).collect(Collectors.joining(", ")))),
+                .orElseThrow(() ->
+                    new InvalidSettingException(
+                        "argument(s) must be one of the following: "
+                            + choices.stream().map(text).collect(Collectors.joining(", ")))),
         text,
         choices.stream()
             .map(text)

@@ -91,10 +91,8 @@ public final class Items {
   /** As {@link #merge(Items)}, for one namespace. */
   public Items merge(Namespace namespace, Map<String, Item> others) {
     SortedMap<String, Item> merged = new TreeMap<>(in(namespace));
-    others.forEach(
-        (key, item) ->
-            merged.merge(
-                key, item, (own, other) -> other.stamp().isAfter(own.stamp()) ? other : own));
+    others.forEach((key, item) ->
+        merged.merge(key, item, (own, other) -> other.stamp().isAfter(own.stamp()) ? other : own));
     trim(namespace, merged);
     if (merged.equals(in(namespace))) {
       return this;

@@ -222,16 +222,15 @@ public final class Metadata {
   public void publish(
       Set<Namespace> changed, Executor background, Exchange exchange, Completion<Done> done) {
     try {
-      background.execute(
-          () -> {
-            try {
-              save();
-            } catch (RuntimeException e) {
-              done.failure(e);
-              return;
-            }
-            exchange.show(items.only(changed::contains), () -> done.success(Done.DONE));
-          });
+      background.execute(() -> {
+        try {
+          save();
+        } catch (RuntimeException e) {
+          done.failure(e);
+          return;
+        }
+        exchange.show(items.only(changed::contains), () -> done.success(Done.DONE));
+      });
     } catch (RejectedExecutionException e) {
       done.failure(e);
     }

@@ -261,12 +261,11 @@ final class ClusterMember implements OtherNodes {
   public void whenRefused(Consumer<String> listener) {
     var unused =
         node.twin()
-            .thenAccept(
-                address ->
-                    listener.accept(
-                        ("node %s runs at %s already, and %s is a copy of its data directory. Stop that node"
-                                + " first to move it, or start this one with an empty directory to add a node")
-                            .formatted(node.state().self(), address, base.directory())));
+            .thenAccept(address ->
+                listener.accept(
+                    ("node %s runs at %s already, and %s is a copy of its data directory. Stop that node"
+                            + " first to move it, or start this one with an empty directory to add a node")
+                        .formatted(node.state().self(), address, base.directory())));
   }
 
   @Override

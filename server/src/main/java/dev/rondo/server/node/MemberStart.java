@@ -73,13 +73,12 @@ record MemberStart(Scheduler scheduler) {
    */
   void favourRequestsInRingChanges(Node node, Executor background) {
     AtomicBoolean isDone = new AtomicBoolean();
-    node.afterRingChange(
-        () -> {
-          if (node.forwardedCommands() + node.replicatedBatches() >= WARM_MESSAGES
-              && !isDone.getAndSet(true)) {
-            background.execute(WarmUpThreads::lowerPriority);
-          }
-        });
+    node.afterRingChange(() -> {
+      if (node.forwardedCommands() + node.replicatedBatches() >= WARM_MESSAGES
+          && !isDone.getAndSet(true)) {
+        background.execute(WarmUpThreads::lowerPriority);
+      }
+    });
   }
 
   /** Runs a step once it is due. Both functions get the milliseconds since the start. */

@@ -134,12 +134,11 @@ final class ForwardedRead implements Completion<byte[]> {
   private void runHere() {
     call.session
         .connection()
-        .execute(
-            () -> {
-              if (!isAnswered()) {
-                call.runHere(new LocalRead());
-              }
-            });
+        .execute(() -> {
+          if (!isAnswered()) {
+            call.runHere(new LocalRead());
+          }
+        });
   }
 
   private synchronized boolean hasSecondSource() {

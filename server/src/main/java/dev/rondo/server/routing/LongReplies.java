@@ -65,12 +65,11 @@ final class LongReplies {
   /** Ends the replies that clients have stopped reading; called periodically. */
   void tick() {
     long now = clock.millis();
-    waiting.forEach(
-        (number, reply) -> {
-          if (now - reply.sinceMillis() > IDLE_MILLIS && waiting.remove(number, reply)) {
-            reply.next().accept(false);
-          }
-        });
+    waiting.forEach((number, reply) -> {
+      if (now - reply.sinceMillis() > IDLE_MILLIS && waiting.remove(number, reply)) {
+        reply.next().accept(false);
+      }
+    });
   }
 
   private final class Target implements StreamTarget {

@@ -195,14 +195,13 @@ final class RoutedBatch extends RoutedCall {
       next += count;
       member
           .target()
-          .deliver(
-              out -> {
-                if (multi != null) {
-                  dispatcher.reports().ranElsewhere(member.command(), session, new byte[0]);
-                  out.array(count);
-                }
-                own.forEach(out::encoded);
-              });
+          .deliver(out -> {
+            if (multi != null) {
+              dispatcher.reports().ranElsewhere(member.command(), session, new byte[0]);
+              out.array(count);
+            }
+            own.forEach(out::encoded);
+          });
     }
   }
 

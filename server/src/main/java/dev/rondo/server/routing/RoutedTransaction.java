@@ -211,11 +211,10 @@ final class RoutedTransaction extends RoutedCall {
                     target));
     session
         .connection()
-        .execute(
-            () ->
-                transaction
-                    .without(hasRun)
-                    .run(dispatcher, session, dispatcher.keyspace(), consistency, done));
+        .execute(() ->
+            transaction
+                .without(hasRun)
+                .run(dispatcher, session, dispatcher.keyspace(), consistency, done));
   }
 
   private void deliver(

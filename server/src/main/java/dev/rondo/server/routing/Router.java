@@ -136,10 +136,9 @@ final class Router {
         && !staysHere(call)
         && state.isLeased(level)
         && keys.stream()
-            .allMatch(
-                key ->
-                    state.hasMajority(state.scopeOf(level).replicas(key.slot()))
-                        && !state.self().equals(state.writeCoordinator(key.slot(), level)));
+            .allMatch(key ->
+                state.hasMajority(state.scopeOf(level).replicas(key.slot()))
+                    && !state.self().equals(state.writeCoordinator(key.slot(), level)));
   }
 
   /**

@@ -150,10 +150,8 @@ public final class SlotMasters {
 
   /** The slots of which this node is the master now, or whenever it is in full service. */
   BitSet ownOrPreferred() {
-    return slots(
-        run ->
-            state.self().equals(run.master())
-                || state.self().equals(preferredMasterOf(run.from())));
+    return slots(run ->
+        state.self().equals(run.master()) || state.self().equals(preferredMasterOf(run.from())));
   }
 
   private @Nullable NodeId preferredMasterOf(int slot) {

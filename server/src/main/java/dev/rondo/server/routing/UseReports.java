@@ -79,12 +79,10 @@ final class UseReports {
         byNode.computeIfAbsent(leaseholder, first -> new ArrayList<>()).add(key);
       }
     }
-    byNode.forEach(
-        (node, used) -> {
-          if (awaited.add(node)) {
-            peers.tell(
-                List.of(node), new ForwardRequest.Used(used), missed -> awaited.remove(node));
-          }
-        });
+    byNode.forEach((node, used) -> {
+      if (awaited.add(node)) {
+        peers.tell(List.of(node), new ForwardRequest.Used(used), missed -> awaited.remove(node));
+      }
+    });
   }
 }

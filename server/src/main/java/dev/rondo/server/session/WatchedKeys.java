@@ -62,12 +62,11 @@ public final class WatchedKeys {
       return of(more);
     }
     synchronized (this) {
-      more.forEach(
-          (key, version) -> {
-            if (!versions.containsKey(key)) {
-              versions.put(key, version);
-            }
-          });
+      more.forEach((key, version) -> {
+        if (!versions.containsKey(key)) {
+          versions.put(key, version);
+        }
+      });
     }
     return this;
   }

@@ -71,13 +71,12 @@ final class RevocationTest {
               Stream.of("&a", "&b")
                   .filter(name -> own.allowsChannel(Text.bytes(name.substring(1)), false)),
               Stream.of("get", "set", "del")
-                  .filter(
-                      name ->
-                          own.commands()
-                              .allow(
-                                  name,
-                                  () -> Set.of(name.equals("get") ? "read" : "write"),
-                                  new byte[0])))
+                  .filter(name ->
+                      own.commands()
+                          .allow(
+                              name,
+                              () -> Set.of(name.equals("get") ? "read" : "write"),
+                              new byte[0])))
           .flatMap(Function.identity())
           .collect(Collectors.toSet());
     }
@@ -91,24 +90,24 @@ final class RevocationTest {
   @CsvSource(
       textBlock =
           """
-      >new <old,          +del,                   u on new ~a &a get set del
-      <old,               >old >new,              u on new ~a &a get set
-      <old; >old,         ~b,                     u on old ~a ~b &a get set
-      resetpass >new,     >other,                 u on new ~a &a get set
-      resetpass >new,     resetpass >other,       u on new other ~a &a get set
-      resetpass >new,     nopass,                 u on new ~a &a get set
-      resetpass,          resetpass >other,       u on ~a &a get set
-      >new; <old,         reset on >old ~a +get,  u on new ~a get
-      off,                off; on,                u old ~a &a get set
-      -set,               +@all,                  u on old ~a &a get
-      -set,               -get,                   u on old ~a &a
-      -@write +del,       &b,                     u on old ~a &a &b get del
-      resetkeys ~b,       allkeys,                u on old ~b &a get set
-      clearselectors,     (~b +get),              u on old ~a &a get set
-      reset +@all -set,   reset +@all -set,       u get del
-      delete,             +del,                   ''
-      delete; on >new,    +del,                   u on new
-      """)
+          >new <old,          +del,                   u on new ~a &a get set del
+          <old,               >old >new,              u on new ~a &a get set
+          <old; >old,         ~b,                     u on old ~a ~b &a get set
+          resetpass >new,     >other,                 u on new ~a &a get set
+          resetpass >new,     resetpass >other,       u on new other ~a &a get set
+          resetpass >new,     nopass,                 u on new ~a &a get set
+          resetpass,          resetpass >other,       u on ~a &a get set
+          >new; <old,         reset on >old ~a +get,  u on new ~a get
+          off,                off; on,                u old ~a &a get set
+          -set,               +@all,                  u on old ~a &a get
+          -set,               -get,                   u on old ~a &a
+          -@write +del,       &b,                     u on old ~a &a &b get del
+          resetkeys ~b,       allkeys,                u on old ~b &a get set
+          clearselectors,     (~b +get),              u on old ~a &a get set
+          reset +@all -set,   reset +@all -set,       u get del
+          delete,             +del,                   ''
+          delete; on >new,    +del,                   u on new
+          """)
   void concurrentChangesMergeWhateverTheClocksSay(String first, String second, String expected)
       throws RuleException {
     for (int order = 0; order < 4; order++) {

@@ -81,9 +81,9 @@ final class AuditFilesTest {
     assertThat(directory.resolve("actions.log"))
         .hasContent(
             """
-        {"version":1,"time":"1970-01-01T00:00:00.001Z","user":"a\\",\\"user\\":\\"b","address":"h:1",\
-        "action":"ACL DELUSER","arguments":["\\\\x0d\\\\x0a\\\\x85\\\\x5c",">"],"result":"OK"}
-        """);
+            {"version":1,"time":"1970-01-01T00:00:00.001Z","user":"a\\",\\"user\\":\\"b","address":"h:1",\
+            "action":"ACL DELUSER","arguments":["\\\\x0d\\\\x0a\\\\x85\\\\x5c",">"],"result":"OK"}
+            """);
   }
 
   @Test

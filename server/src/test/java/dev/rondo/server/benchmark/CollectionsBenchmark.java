@@ -23,7 +23,8 @@ final class CollectionsBenchmark extends Benchmark {
       HSET HSET# e:? other, HGET HSET# e:?, SISMEMBER SADD# e:?, SADD SADD# new:???, \
       ZADD ZADD# ? e:?, ZSCORE ZADD# e:?, ZRANK ZADD# e:?, ZRANGE ZADD# middle middle+9, \
       ZRANGE ZADD# ? +inf BYSCORE LIMIT 0 10, LPUSH RPUSH# new:?, RPOP RPUSH#, \
-      LINDEX RPUSH# middle, XADD XADD# * field value, XRANGE XADD# ? + COUNT 10, XLEN XADD#""";
+      LINDEX RPUSH# middle, XADD XADD# * field value, XRANGE XADD# ? + COUNT 10, XLEN XADD#\
+      """;
 
   @Option(names = "--columns", description = "Servers, each with the size of its collections.")
   String columns = "redis:1000000 node:1000000 node:10000000 cluster:10000000";
@@ -70,9 +71,8 @@ final class CollectionsBenchmark extends Benchmark {
       }
     }
     Table table = new Table("", names);
-    rows.forEach(
-        (row, cells) ->
-            table.row(row, names.stream().map(name -> cells.getOrDefault(name, "")).toList()));
+    rows.forEach((row, cells) ->
+        table.row(row, names.stream().map(name -> cells.getOrDefault(name, "")).toList()));
     return table;
   }
 

@@ -26,7 +26,8 @@ record CommandScenarios(CommandsBenchmark of) {
         crowded   the same while another process keeps a CPU busy
         several   one client's latency for MSET, DEL and MULTI with two keys
       failover, queues and join run the workloads restarts, bullmq and large. soak and churn run
-      the workload churn on one node.""";
+      the workload churn on one node.\
+      """;
 
   Benchmark.Step named(String name) {
     of.require(!of.isCluster || !name.matches("pauses|restart"), name + " is for one node");

@@ -190,9 +190,8 @@ final class FailoverBenchmark extends Benchmark {
       ServerAddress oldMaster = master.get();
       int victim = servers.indexOf(oldMaster);
       int next = (victim + 1) % SERVERS;
-      links.cut(
-          link ->
-              setup.isEnd.test(victim, link) && (cut == Cut.BOTH || setup.isEnd.test(next, link)));
+      links.cut(link ->
+          setup.isEnd.test(victim, link) && (cut == Cut.BOTH || setup.isEnd.test(next, link)));
       long cutNanos = System.nanoTime();
       TimeUnit.MILLISECONDS.sleep(cutMillis);
       long killNanos = System.nanoTime();

@@ -29,13 +29,12 @@ class LinksTest {
         assertThat(ofA.getInputStream().read()).isEqualTo('a');
         assertThat(ofB.getInputStream().read()).isEqualTo('b');
         CountDownLatch dropped = new CountDownLatch(2);
-        links.cut(
-            link -> {
-              if (link.greetsWith("a")) {
-                dropped.countDown();
-              }
-              return link.greetsWith("a");
-            });
+        links.cut(link -> {
+          if (link.greetsWith("a")) {
+            dropped.countDown();
+          }
+          return link.greetsWith("a");
+        });
         a.getOutputStream().write('x');
         ofA.getOutputStream().write('y');
         dropped.await();

@@ -125,10 +125,9 @@ final class LoopsBenchmark extends Benchmark {
   private static long wakeUps(long pid) throws IOException {
     try (Stream<Path> threads = Files.list(Path.of("/proc/" + pid, "task"))) {
       return threads
-          .mapToLong(
-              thread ->
-                  Servers.proc(
-                      pid, "task/" + thread.getFileName() + "/status", "voluntary_ctxt_switches"))
+          .mapToLong(thread ->
+              Servers.proc(
+                  pid, "task/" + thread.getFileName() + "/status", "voluntary_ctxt_switches"))
           .sum();
     }
   }

@@ -51,14 +51,13 @@ final class Runner {
         .setUsageHelpWidth(100)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setOverwrittenOptionsAllowed(true)
-        .setExecutionExceptionHandler(
-            (failure, line, parsed) -> {
-              if (!(failure instanceof IOException)) {
-                throw failure;
-              }
-              line.getErr().println("benchmark: " + failure.getMessage());
-              return CommandLine.ExitCode.SOFTWARE;
-            });
+        .setExecutionExceptionHandler((failure, line, parsed) -> {
+          if (!(failure instanceof IOException)) {
+            throw failure;
+          }
+          line.getErr().println("benchmark: " + failure.getMessage());
+          return CommandLine.ExitCode.SOFTWARE;
+        });
   }
 
   /** The arguments after {@code --} are options of Rondo's nodes. */

@@ -333,11 +333,10 @@ final class Testbed implements AutoCloseable {
 
   static List<String> words(Object... words) {
     return Stream.of(words)
-        .flatMap(
-            word ->
-                word instanceof List<?> list
-                    ? words(list.toArray()).stream()
-                    : Stream.of(word.toString()))
+        .flatMap(word ->
+            word instanceof List<?> list
+                ? words(list.toArray()).stream()
+                : Stream.of(word.toString()))
         .toList();
   }
 

@@ -116,13 +116,12 @@ final class WebBenchmark extends Benchmark {
       List<List<Side>> products, Rounds<Side, Result> runs, ToDoubleFunction<Result> value) {
     List<Column> absolute(String prefix, int decimals) {
       return products.stream()
-          .map(
-              sides ->
-                  new Column(
-                      prefix + sides.get(0).name(),
-                      sides.stream().map(side -> runs.of(side, value)).toList(),
-                      decimals,
-                      false))
+          .map(sides ->
+              new Column(
+                  prefix + sides.get(0).name(),
+                  sides.stream().map(side -> runs.of(side, value)).toList(),
+                  decimals,
+                  false))
           .toList();
     }
 
@@ -214,9 +213,8 @@ final class WebBenchmark extends Benchmark {
                 new Figure(products, fixed, Result::p99).absolute("p99, ", 1))));
     print(
         products.stream()
-            .map(
-                sides ->
-                    sides.get(0).name() + " " + (failures(fixed, sides) + failures(full, sides)))
+            .map(sides ->
+                sides.get(0).name() + " " + (failures(fixed, sides) + failures(full, sides)))
             .collect(Collectors.joining(", ", "Failed requests: ", ".")));
   }
 

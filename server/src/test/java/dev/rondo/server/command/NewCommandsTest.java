@@ -21,15 +21,14 @@ final class NewCommandsTest {
   @BeforeEach
   void open() {
     harness =
-        CommandHarness.open(
-            clock ->
-                CommonRows.with(
-                    Stream.of(
-                            new HashCommands(clock, new Random(1)).rows(),
-                            new StreamCommands(clock).rows())
-                        .flatMap(List::stream)
-                        .toList(),
-                    clock));
+        CommandHarness.open(clock ->
+            CommonRows.with(
+                Stream.of(
+                        new HashCommands(clock, new Random(1)).rows(),
+                        new StreamCommands(clock).rows())
+                    .flatMap(List::stream)
+                    .toList(),
+                clock));
   }
 
   @AfterEach

@@ -181,9 +181,8 @@ class ValueTypeTest {
         .isEqualTo("l:* deletion=final counter=sum * counter=latest");
     assertThatThrownBy(() -> ofKeys.parse(List.of("l:*", "counter=max"), List.of()))
         .hasMessage("'l:*' takes either counter=sum or counter=latest");
-    assertThatThrownBy(
-            () ->
-                new ConsistencyRules("user", false).parse(List.of("ann", "counter=sum"), List.of()))
+    assertThatThrownBy(() ->
+            new ConsistencyRules("user", false).parse(List.of("ann", "counter=sum"), List.of()))
         .isInstanceOf(InvalidSettingException.class);
   }
 
@@ -201,10 +200,9 @@ class ValueTypeTest {
       assertThatThrownBy(() -> ofKeys.parse(List.of(wrong.split(" ", -1)), List.of()))
           .hasMessageContaining("takes either");
     }
-    assertThatThrownBy(
-            () ->
-                new ConsistencyRules("user", false)
-                    .parse(List.of("ann deletion=final".split(" ", -1)), List.of()))
+    assertThatThrownBy(() ->
+            new ConsistencyRules("user", false)
+                .parse(List.of("ann deletion=final".split(" ", -1)), List.of()))
         .isInstanceOf(InvalidSettingException.class);
   }
 }

@@ -25,7 +25,8 @@ final class RequestTarget implements FuzzTarget {
       bitmaps/bitmaps geo/geo hashes/field-expiry hashes/hashes hyperloglog/hyperloglog keys/copies
       keys/expiry keys/objects keys/scan lists/blocking lists/lists sets/sets sort/sort
       sortedsets/blocking sortedsets/sortedsets streams/streams strings/strings
-      transactions/transactions""";
+      transactions/transactions\
+      """;
 
   /**
    * What needs a connection: HTTP closes it without a reply, and a negative count may ask for a

@@ -49,7 +49,8 @@ final class ScriptTarget implements FuzzTarget {
       __tostring = f, __lt = f, __eq = f, __mode = 'kv'})
       deep(n, f) if n == 0 then return f() end return pcall(deep, n - 1, f)
       high(n, f) if n == 0 then return f() end return (high(n - 1, f))
-      many(a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, ...) return ..."""
+      many(a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, ...) return ...\
+      """
           .lines()
           .toList();
 
@@ -168,7 +169,8 @@ final class ScriptTarget implements FuzzTarget {
       function() while true do end end
       function() collectgarbage() return 'r = r ' end
       function(s) s = tostring(s) while true do s = s .. s end end
-      unpack(list(7900))"""
+      unpack(list(7900))\
+      """
           .lines()
           .toList();
 

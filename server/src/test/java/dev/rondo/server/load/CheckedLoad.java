@@ -72,9 +72,8 @@ final class CheckedLoad {
 
   private void report(List<Client> clients) throws IOException {
     clients.parallelStream()
-        .forEach(
-            each ->
-                wrong.addAndGet(IntStream.range(0, sessions).filter(i -> !each.read(i)).count()));
+        .forEach(each ->
+            wrong.addAndGet(IntStream.range(0, sessions).filter(i -> !each.read(i)).count()));
     String stats =
         Stream.of(requests, wrong, failed, refused, broken, longestMillis)
             .map(figure -> figure.getAndSet(0) + " ")

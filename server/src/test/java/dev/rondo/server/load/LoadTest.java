@@ -79,11 +79,10 @@ class LoadTest {
     var in = new ByteArrayInputStream(String.join("\n", input).getBytes(ISO_8859_1));
     var out = new ByteArrayOutputStream();
     FutureTask<String> output =
-        new FutureTask<>(
-            () -> {
-              new Load(arguments, in, out, 100).run();
-              return out.toString(ISO_8859_1);
-            });
+        new FutureTask<>(() -> {
+          new Load(arguments, in, out, 100).run();
+          return out.toString(ISO_8859_1);
+        });
     // On JUnit's thread, a parallel stream would wait for the threads of other tests.
     new Thread(output).start();
     return output.get();

@@ -153,14 +153,13 @@ final class TransactionLoad {
     connections.get(0).call(push.toArray());
     List<Callable<Integer>> workers = new ArrayList<>();
     for (Connection worker : connections) {
-      workers.add(
-          () -> {
-            int taken = 0;
-            while (worker.call(pop) != null) {
-              taken++;
-            }
-            return taken;
-          });
+      workers.add(() -> {
+        int taken = 0;
+        while (worker.call(pop) != null) {
+          taken++;
+        }
+        return taken;
+      });
     }
     long began = System.nanoTime();
     int taken = 0;

@@ -50,10 +50,9 @@ final class MetadataTest {
     assertThat(MetadataCodec.decode(bytes)).isEqualTo(metadata.items());
     IntStream.rangeClosed(0, bytes.length + 1)
         .filter(length -> length != bytes.length)
-        .forEach(
-            length ->
-                assertThatThrownBy(() -> MetadataCodec.decode(Arrays.copyOf(bytes, length)))
-                    .isInstanceOf(IllegalArgumentException.class));
+        .forEach(length ->
+            assertThatThrownBy(() -> MetadataCodec.decode(Arrays.copyOf(bytes, length)))
+                .isInstanceOf(IllegalArgumentException.class));
   }
 
   private static Items random(SplittableRandom random) {

@@ -96,10 +96,9 @@ class BenchCommandTest {
 
       // a new cluster may refuse the first runs
       LocalNode.await()
-          .untilAsserted(
-              () ->
-                  assertThat(bench(asked, "--json").out())
-                      .contains("\"cpu\":{\"servers\":2,", "\"event-loops\":2,\"replicas\":2,"));
+          .untilAsserted(() ->
+              assertThat(bench(asked, "--json").out())
+                  .contains("\"cpu\":{\"servers\":2,", "\"event-loops\":2,\"replicas\":2,"));
     }
   }
 
@@ -130,11 +129,10 @@ class BenchCommandTest {
           "bench --realistic --sessions 1000 --clients 3 --warm-up 0 --requests 200 --json"
               .split(" ");
       LocalNode.await()
-          .untilAsserted(
-              () ->
-                  assertThat(node.rondo(words).out())
-                      .contains("\"lost\":0,")
-                      .containsPattern("\"compression-percent\":[23]\\d\\d,"));
+          .untilAsserted(() ->
+              assertThat(node.rondo(words).out())
+                  .contains("\"lost\":0,")
+                  .containsPattern("\"compression-percent\":[23]\\d\\d,"));
     }
   }
 }

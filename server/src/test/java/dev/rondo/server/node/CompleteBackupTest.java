@@ -44,17 +44,15 @@ final class CompleteBackupTest {
     }
     LocalNode first = nodes.get(0);
     LocalNode.await()
-        .until(
-            () ->
-                first
-                    .send("CLUSTER PLAN")
-                    .matches("(?s).*\nnone\n.*\nnodes\n:" + nodes.size() + "\n.*"));
+        .until(() ->
+            first
+                .send("CLUSTER PLAN")
+                .matches("(?s).*\nnone\n.*\nnodes\n:" + nodes.size() + "\n.*"));
     LocalNode.await()
-        .until(
-            () ->
-                !first
-                    .send(IntStream.range(0, 200).mapToObj(i -> "AT ALL SET k" + i + " v"))
-                    .contains("-"));
+        .until(() ->
+            !first
+                .send(IntStream.range(0, 200).mapToObj(i -> "AT ALL SET k" + i + " v"))
+                .contains("-"));
     expect(first.rondo("backup", "--all-nodes"), 0, "is complete");
     return first;
   }
@@ -133,10 +131,9 @@ final class CompleteBackupTest {
     east.start();
     for (LocalNode node : nodes) {
       LocalNode.await()
-          .until(
-              () ->
-                  node.send("AUTH shop old", "AUTH shop new", "PING")
-                      .matches("(?s)-WRONGPASS.*OK.*PONG.*"));
+          .until(() ->
+              node.send("AUTH shop old", "AUTH shop new", "PING")
+                  .matches("(?s)-WRONGPASS.*OK.*PONG.*"));
     }
   }
 

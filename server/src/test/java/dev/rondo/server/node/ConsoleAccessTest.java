@@ -128,13 +128,12 @@ class ConsoleAccessTest {
     List<String> keys = List.of("shop:cart", "bank:account", "log:written");
     node.send(
         keys.stream()
-            .flatMap(
-                key ->
-                    Stream.concat(
-                        Stream.of(
-                            "SET " + key + " " + VALUE.repeat(4000),
-                            "APPEND " + key + " " + VALUE.repeat(4000)),
-                        Stream.generate(() -> "STRLEN " + key).limit(20))));
+            .flatMap(key ->
+                Stream.concat(
+                    Stream.of(
+                        "SET " + key + " " + VALUE.repeat(4000),
+                        "APPEND " + key + " " + VALUE.repeat(4000)),
+                    Stream.generate(() -> "STRLEN " + key).limit(20))));
     node.send(
         "MSET shop:a " + VALUE + " bank:b " + VALUE,
         "MSET" + (" shop:a " + VALUE).repeat(40),
@@ -169,9 +168,8 @@ class ConsoleAccessTest {
     String id = "9f3a77c01be24d55";
     node.send(
         Stream.of("shop", "bank")
-            .flatMap(
-                app ->
-                    Stream.of("a", "b", "c").map(("SET " + app + ":" + id + ":%s v")::formatted)));
+            .flatMap(app ->
+                Stream.of("a", "b", "c").map(("SET " + app + ":" + id + ":%s v")::formatted)));
     node.send("ACL SETUSER shop on >pw ~shop:* +@all", "ACL SETUSER reader on >pw ~* +@read");
     String shop = logIn("shop", "pw");
 

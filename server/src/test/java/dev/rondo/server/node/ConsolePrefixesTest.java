@@ -67,9 +67,8 @@ class ConsolePrefixesTest {
 
     Prefixes first = estimate();
     assertThat(first.groups())
-        .map(
-            each ->
-                each.database() + " " + each.prefix() + " " + each.keys() + " " + each.withoutTtl())
+        .map(each ->
+            each.database() + " " + each.prefix() + " " + each.keys() + " " + each.withoutTtl())
         .containsExactly("0 sess: 90 0", "3 cart: 3 3");
     assertThat(first.groups().stream().mapToLong(Group::bytes).sum()).isEqualTo(first.bytes());
 

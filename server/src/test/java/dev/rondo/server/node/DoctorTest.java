@@ -127,13 +127,12 @@ class DoctorTest {
         .containsPattern("rondo backup --all-nodes --keep 7 .*--port \\d+");
     await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () ->
-                assertThat(metrics(first))
-                    .contains(
-                        "rondo_health_safe 1.0",
-                        "rondo_health_findings{finding=\"backup-missing\",severity=\"advice\"} 1.0",
-                        "rondo_health_findings{finding=\"no-quorum\",severity=\"critical\"} 0.0"));
+        .untilAsserted(() ->
+            assertThat(metrics(first))
+                .contains(
+                    "rondo_health_safe 1.0",
+                    "rondo_health_findings{finding=\"backup-missing\",severity=\"advice\"} 1.0",
+                    "rondo_health_findings{finding=\"no-quorum\",severity=\"critical\"} 0.0"));
     assertThat(second.send("INFO commandstats")).doesNotContain("doctor");
     assertThat(second.send("DOCTOR NODE KEYS")).startsWith("-ERR only other nodes");
   }
@@ -263,11 +262,8 @@ class DoctorTest {
       await()
           .alias("writes through the full node")
           .atMost(LIMIT)
-          .until(
-              () ->
-                  !third
-                      .send(IntStream.range(0, 50).mapToObj(i -> "SET k" + i + " v"))
-                      .contains("-"));
+          .until(() ->
+              !third.send(IntStream.range(0, 50).mapToObj(i -> "SET k" + i + " v")).contains("-"));
     } finally {
       third.clockOffset(Duration.ZERO);
       third.start();
@@ -350,11 +346,10 @@ class DoctorTest {
       assertThat(awaitFinding(node, Check.BACKUP_OLD).text()).endsWith("is 3 days old.");
       node.send("CONFIG SET backup-max-age " + Duration.ofDays(4).toSeconds());
       LocalNode.await()
-          .untilAsserted(
-              () ->
-                  assertThat(verdict(node).findings())
-                      .extracting(Finding::finding)
-                      .doesNotContain("backup-old"));
+          .untilAsserted(() ->
+              assertThat(verdict(node).findings())
+                  .extracting(Finding::finding)
+                  .doesNotContain("backup-old"));
 
       try (InputStream file = Files.newInputStream(tls.resolve("server.crt"))) {
         X509Certificate certificate =

@@ -26,14 +26,12 @@ class FullNodeTest {
       assertThat(leaked.getInputStream().read()).isEqualTo('+');
       await().untilAsserted(() -> assertThat(node.rondo("doctor").err()).contains("NOAUTH"));
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(node.rondo("doctor", "--password", "p").out())
-                      .contains("maxclients-reached"));
+          .untilAsserted(() ->
+              assertThat(node.rondo("doctor", "--password", "p").out())
+                  .contains("maxclients-reached"));
       await()
-          .until(
-              () ->
-                  node.rondo("config", "set", "maxclients", "9", "--password", "p").status() == 0);
+          .until(() ->
+              node.rondo("config", "set", "maxclients", "9", "--password", "p").status() == 0);
       assertThat(node.send("AUTH p", "PING")).contains("+PONG");
     }
   }
@@ -55,22 +53,17 @@ class FullNodeTest {
       }
       await().until(() -> stays.send("CLUSTER PLAN").matches("(?s).*\nnone\n.*\nnodes\n:2\n.*"));
       await()
-          .until(
-              () ->
-                  !stays
-                      .send(
-                          IntStream.range(0, 300)
-                              .mapToObj(i -> "SET k" + i + " " + "x".repeat(4000)))
-                      .contains("-"));
+          .until(() ->
+              !stays
+                  .send(IntStream.range(0, 300).mapToObj(i -> "SET k" + i + " " + "x".repeat(4000)))
+                  .contains("-"));
       String id = goes.send("CLUSTER MYID").lines().toList().get(1);
 
       for (String change : List.of("CLUSTER LEAVE " + id, "CLUSTER WEIGH " + id + " 1")) {
         await()
-            .untilAsserted(
-                () ->
-                    assertThat(stays.send(change))
-                        .contains(
-                            "-ERR not enough room: " + stays.address(), "(maxmemory: 1.0 MB)"));
+            .untilAsserted(() ->
+                assertThat(stays.send(change))
+                    .contains("-ERR not enough room: " + stays.address(), "(maxmemory: 1.0 MB)"));
       }
       assertThat(stays.send("CONFIG SET move-fill-limit 0")).doesNotContain("-");
       await().until(() -> stays.send("CLUSTER LEAVE " + id).startsWith("+OK"));

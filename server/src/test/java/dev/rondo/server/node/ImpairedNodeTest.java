@@ -101,12 +101,11 @@ final class ImpairedNodeTest {
   private static void awaitReplies(LocalNode node, String command, String reply) {
     await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () -> {
-              String all = node.send(IntStream.range(0, KEYS).mapToObj(command::formatted));
-              String withoutQuit = all.substring(0, all.lastIndexOf('\n'));
-              assertThat(count(withoutQuit, reply)).as(all).isEqualTo(KEYS);
-            });
+        .untilAsserted(() -> {
+          String all = node.send(IntStream.range(0, KEYS).mapToObj(command::formatted));
+          String withoutQuit = all.substring(0, all.lastIndexOf('\n'));
+          assertThat(count(withoutQuit, reply)).as(all).isEqualTo(KEYS);
+        });
   }
 
   private static long count(String text, String part) {

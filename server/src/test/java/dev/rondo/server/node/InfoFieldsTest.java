@@ -48,10 +48,9 @@ class InfoFieldsTest {
     try (LocalNode node = new LocalNode(directory).start()) {
       node.send("SET a 1 EX 100000", "SET b 2 EX 200000", "SET lasting 3");
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(node.send("INFO keyspace"))
-                      .containsPattern("keys=3,expires=2,avg_ttl=1(49|50)\\d{6},"));
+          .untilAsserted(() ->
+              assertThat(node.send("INFO keyspace"))
+                  .containsPattern("keys=3,expires=2,avg_ttl=1(49|50)\\d{6},"));
     }
   }
 }

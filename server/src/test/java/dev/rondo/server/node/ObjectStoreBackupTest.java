@@ -55,17 +55,15 @@ final class ObjectStoreBackupTest {
       LocalNode.await().until(() -> slow.send("AT ALL SET k v").startsWith("+OK"));
       String id = slow.send("CLUSTER MYID");
       AtomicBoolean hasWaited = new AtomicBoolean();
-      store.fail(
-          request -> {
-            if (request.matches("PUT .*MANIFEST") && id.contains(request.split("/", -1)[3])) {
-              LocalNode.await()
-                  .until(
-                      () ->
-                          !fast.send("CONFIG SET timeout 1", "CLIENT LIST").contains("cmd=backup"));
-              hasWaited.set(true);
-            }
-            return Fault.NONE;
-          });
+      store.fail(request -> {
+        if (request.matches("PUT .*MANIFEST") && id.contains(request.split("/", -1)[3])) {
+          LocalNode.await()
+              .until(
+                  () -> !fast.send("CONFIG SET timeout 1", "CLIENT LIST").contains("cmd=backup"));
+          hasWaited.set(true);
+        }
+        return Fault.NONE;
+      });
       assertThat(slow.rondo("backup", "--all-nodes")).matches(ran -> ran.status() == 0);
       assertThat(hasWaited).isTrue();
     }

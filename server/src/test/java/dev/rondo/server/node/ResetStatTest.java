@@ -18,11 +18,10 @@ class ResetStatTest {
       node.send("SET brief v PX 1", "SET k v", "SAVE", "CONFIG SET maxmemory 1");
       await()
           .atMost(LIMIT)
-          .untilAsserted(
-              () ->
-                  assertThat(node.send("INFO"))
-                      .contains("expired_keys:1\n", "rdb_saves:1\n")
-                      .doesNotContain("total_eviction_exceeded_time:0\n"));
+          .untilAsserted(() ->
+              assertThat(node.send("INFO"))
+                  .contains("expired_keys:1\n", "rdb_saves:1\n")
+                  .doesNotContain("total_eviction_exceeded_time:0\n"));
       node.send("CONFIG SET maxmemory 0");
       await()
           .atMost(LIMIT)

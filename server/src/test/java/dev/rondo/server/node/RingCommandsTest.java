@@ -30,11 +30,8 @@ class RingCommandsTest {
     awaitRingOf(3);
     String half = "x".repeat(50_000);
     await()
-        .until(
-            () ->
-                first
-                    .send("SET hot " + half, "AT ALL APPEND hot " + half)
-                    .startsWith("+OK\n:100000"));
+        .until(() ->
+            first.send("SET hot " + half, "AT ALL APPEND hot " + half).startsWith("+OK\n:100000"));
   }
 
   @AfterEach
@@ -44,10 +41,9 @@ class RingCommandsTest {
 
   private void awaitRingOf(int size) {
     await()
-        .untilAsserted(
-            () ->
-                assertThat(first.send("CLUSTER PLAN"))
-                    .contains("\nnone\n", "\nnodes\n:" + size + "\n"));
+        .untilAsserted(() ->
+            assertThat(first.send("CLUSTER PLAN"))
+                .contains("\nnone\n", "\nnodes\n:" + size + "\n"));
   }
 
   private String output(String... words) {
@@ -70,17 +66,16 @@ class RingCommandsTest {
   @Test
   void hotKeyIsListedAndWouldLowerTheWeightOfItsNode() {
     await()
-        .untilAsserted(
-            () -> {
-              first.send(Stream.generate(() -> "STRLEN hot").limit(500));
-              assertThat(output("hotspots", "--count", "1"))
-                  .contains(nodes.stream().map(LocalNode::address).toList())
-                  .containsPattern("busiest slots\n.*\n6093 ")
-                  .containsPattern("hottest keys\n.*\nhot ")
-                  .containsPattern("biggest values\n.*\nhot .* string ");
-              assertThat(output("rebalance", "--dry-run", "--by-load"))
-                  .containsPattern(":\\d+ +100 +50 ");
-            });
+        .untilAsserted(() -> {
+          first.send(Stream.generate(() -> "STRLEN hot").limit(500));
+          assertThat(output("hotspots", "--count", "1"))
+              .contains(nodes.stream().map(LocalNode::address).toList())
+              .containsPattern("busiest slots\n.*\n6093 ")
+              .containsPattern("hottest keys\n.*\nhot ")
+              .containsPattern("biggest values\n.*\nhot .* string ");
+          assertThat(output("rebalance", "--dry-run", "--by-load"))
+              .containsPattern(":\\d+ +100 +50 ");
+        });
 
     assertThat(output("hotspots", "--json"))
         .as("all replicas have the value")

@@ -22,10 +22,8 @@ final class SecurityReviewTest {
         .lines()
         .map(line -> JsonReader.read(line, AuditFiles.Line.class))
         .filter(line -> line.address().startsWith("127.0.0.1"))
-        .map(
-            line ->
-                "%s %s %s %s"
-                    .formatted(line.user(), line.action(), line.arguments(), line.result()))
+        .map(line ->
+            "%s %s %s %s".formatted(line.user(), line.action(), line.arguments(), line.result()))
         .toList();
   }
 
@@ -84,10 +82,9 @@ final class SecurityReviewTest {
             backups);
       }
       LocalNode.await()
-          .until(
-              () ->
-                  !one.send(IntStream.range(0, 20).mapToObj(i -> "AT ALL SET hush" + i + " hush"))
-                      .contains("-"));
+          .until(() ->
+              !one.send(IntStream.range(0, 20).mapToObj(i -> "AT ALL SET hush" + i + " hush"))
+                  .contains("-"));
       assertThat(
               List.of(
                   one.rondo("backup", "--all-nodes"),
@@ -104,18 +101,16 @@ final class SecurityReviewTest {
           .isNotEmpty()
           .allMatch(line -> line.matches("default BACKUP (PREPARE|COMMIT) .*"));
       LocalNode.await()
-          .untilAsserted(
-              () -> {
-                for (int i = 0; i < 8; i++) {
-                  one.send("EVAL \"return redis.call('dump', KEYS[1])\" 1 hush" + i);
-                }
-                assertThat(events(two, "actions")).contains("(forwarded) DUMP [] OK");
-              });
+          .untilAsserted(() -> {
+            for (int i = 0; i < 8; i++) {
+              one.send("EVAL \"return redis.call('dump', KEYS[1])\" 1 hush" + i);
+            }
+            assertThat(events(two, "actions")).contains("(forwarded) DUMP [] OK");
+          });
       LocalNode.await()
-          .until(
-              () ->
-                  two.audited("actions")
-                      .matches("(?s).*\"RING\",\"arguments\":\\[\"\\w+\",\"\\w+\"].*"));
+          .until(() ->
+              two.audited("actions")
+                  .matches("(?s).*\"RING\",\"arguments\":\\[\"\\w+\",\"\\w+\"].*"));
     }
   }
 

@@ -39,11 +39,9 @@ class SingleNodeTest {
       client.getOutputStream().write("*2\r\n$4\r\nECHO\r\n$2000000\r\n".getBytes(UTF_8));
 
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(node.send("INFO"))
-                      .contains(
-                          "evicted_scripts:3\n", "client_query_buffer_limit_disconnections:1\n"));
+          .untilAsserted(() ->
+              assertThat(node.send("INFO"))
+                  .contains("evicted_scripts:3\n", "client_query_buffer_limit_disconnections:1\n"));
     }
   }
 

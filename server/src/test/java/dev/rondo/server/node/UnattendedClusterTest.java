@@ -67,12 +67,11 @@ class UnattendedClusterTest {
   void awaitHealthy() {
     await()
         .atMost(LIMIT)
-        .untilAsserted(
-            () ->
-                assertThat(first.rondo("doctor").out())
-                    .startsWith("Safe")
-                    .contains("n0", "n1", "n2")
-                    .doesNotContain("joining"));
+        .untilAsserted(() ->
+            assertThat(first.rondo("doctor").out())
+                .startsWith("Safe")
+                .contains("n0", "n1", "n2")
+                .doesNotContain("joining"));
   }
 
   private static String page(LocalNode node, String name) throws IOException {
@@ -127,11 +126,10 @@ class UnattendedClusterTest {
   void nodeServesOnWhileTheQuorumNeedsIt() throws Exception {
     NODES.get(1).stopInTurn();
     FutureTask<Boolean> stop =
-        new FutureTask<>(
-            () -> {
-              NODES.get(2).stopInTurn();
-              return true;
-            });
+        new FutureTask<>(() -> {
+          NODES.get(2).stopInTurn();
+          return true;
+        });
     new Thread(stop).start();
     awaitText(() -> page(first, "events"), "n2 waits to stop.");
     assertThat(stop.isDone()).isFalse();

@@ -20,11 +20,10 @@ class WarmUpThreadsTest {
   void lowersOnlyTheNamedThreads() throws Exception {
     int before = ownNice();
     FutureTask<Integer> named =
-        new FutureTask<>(
-            () -> {
-              WarmUpThreads.renice(Set.of("lowered"), 19);
-              return ownNice();
-            });
+        new FutureTask<>(() -> {
+          WarmUpThreads.renice(Set.of("lowered"), 19);
+          return ownNice();
+        });
     new Thread(named, "lowered").start();
 
     assertThat(named.get()).isEqualTo(19);

@@ -329,11 +329,10 @@ final class DirectRoutingTest {
     List<String> late = new ArrayList<>();
     here.runAs(direct(early), "psubscribe __key*");
     tick(1);
-    duringRestart(
-        () -> {
-          here.runAs(direct(late), "psubscribe __key*");
-          tick(1);
-        });
+    duringRestart(() -> {
+      here.runAs(direct(late), "psubscribe __key*");
+      tick(1);
+    });
 
     publishEvent(theirs);
 

@@ -263,9 +263,8 @@ public final class FrontEnd implements AutoCloseable {
     routing.run(
         Stream.of(lines)
             .map(line -> table().command(InlineArguments.split(Bytes.of(line))))
-            .map(
-                each ->
-                    new CheckedCommand(dispatcher, each, null, session, Consistency.QUORUM, target))
+            .map(each ->
+                new CheckedCommand(dispatcher, each, null, session, Consistency.QUORUM, target))
             .toList(),
         ran -> result.complete(null));
     return result.orTimeout(60, TimeUnit.SECONDS).join();

@@ -14,12 +14,11 @@ final class OwnCommitsTest {
   @Test
   void commandThatArrivesDuringTheReleaseOvertakesNone() {
     Runnable third = () -> started.add("third");
-    own.hold(
-        () -> {
-          started.add("first");
-          assertThat(own.holdsCommands()).isTrue();
-          own.hold(third);
-        });
+    own.hold(() -> {
+      started.add("first");
+      assertThat(own.holdsCommands()).isTrue();
+      own.hold(third);
+    });
     own.hold(() -> started.add("second"));
 
     own.release();

@@ -51,10 +51,9 @@ final class AdmissionSimulationTest {
         LIMIT,
         () ->
             cluster.running().stream()
-                .allMatch(
-                    node ->
-                        node.node().ring() != null
-                            && node.node().state().donors().contains(single.id())));
+                .allMatch(node ->
+                    node.node().ring() != null
+                        && node.node().state().donors().contains(single.id())));
     return single;
   }
 

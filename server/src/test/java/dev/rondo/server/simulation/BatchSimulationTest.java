@@ -73,12 +73,11 @@ final class BatchSimulationTest {
         simulation -> {
           SimCluster cluster = formed(simulation, nodes);
           IntSummaryStatistics records = new IntSummaryStatistics();
-          cluster.network.addTap(
-              (from, to, connectionClass, message) -> {
-                if (message instanceof WriteMessages.Batch batch) {
-                  records.accept(batch.count());
-                }
-              });
+          cluster.network.addTap((from, to, connectionClass, message) -> {
+            if (message instanceof WriteMessages.Batch batch) {
+              records.accept(batch.count());
+            }
+          });
 
           assertThat(run(cluster, "INCR %s")).containsOnly("1");
 
@@ -106,15 +105,14 @@ final class BatchSimulationTest {
           }
           IntSummaryStatistics commands = new IntSummaryStatistics();
           IntSummaryStatistics replies = new IntSummaryStatistics();
-          cluster.network.addTap(
-              (from, to, connectionClass, message) -> {
-                Message counted = isRelayed ? relayedIn(message) : message;
-                if (counted instanceof ForwardMessages.ForwardBatch batch) {
-                  commands.accept(batch.parts());
-                } else if (counted instanceof ForwardMessages.ForwardBatchReply batch) {
-                  replies.accept(batch.parts());
-                }
-              });
+          cluster.network.addTap((from, to, connectionClass, message) -> {
+            Message counted = isRelayed ? relayedIn(message) : message;
+            if (counted instanceof ForwardMessages.ForwardBatch batch) {
+              commands.accept(batch.parts());
+            } else if (counted instanceof ForwardMessages.ForwardBatchReply batch) {
+              replies.accept(batch.parts());
+            }
+          });
 
           assertThat(run(cluster, "INCR %s")).containsOnly("1");
           assertThat(run(cluster, "GET %s")).containsOnly("1");

@@ -103,18 +103,16 @@ final class CleanSlotSimulationTest {
     void failWriteAndFinish() {
       Simulation simulation = cluster.simulation;
       simulation.runUntil("slots move", PLAN_LIMIT, () -> phase() == Plan.Phase.MOVE);
-      cluster.network.drop(
-          (from, to, message) ->
-              from == cluster.member(1).machine && message instanceof RingMessages.TopologyReply);
+      cluster.network.drop((from, to, message) ->
+          from == cluster.member(1).machine && message instanceof RingMessages.TopologyReply);
       simulation.runFor(A_WHILE); // the new replicas are filled
       assertThat(phase()).isEqualTo(Plan.Phase.MOVE);
 
       cluster.network.heal();
-      cluster.network.drop(
-          (from, to, message) ->
-              (from == former.machine
-                  && (message instanceof WriteMessages.Write
-                      || message instanceof WriteMessages.Batch)));
+      cluster.network.drop((from, to, message) ->
+          (from == former.machine
+              && (message instanceof WriteMessages.Write
+                  || message instanceof WriteMessages.Batch)));
       former
           .connect(Witness.NONE, Level.Named.QUORUM)
           .send(List.of("SET " + failed + " 2"), answer -> {});

@@ -189,10 +189,9 @@ final class ClientScriptSimulationTest {
     List<FaultSchedule> schedules =
         join(CALM.of("A"), CUTS).stream()
             .flatMap(first -> Stream.of(List.of(first, purge), List.of(first)))
-            .flatMap(
-                before ->
-                    RESTORE.of("A", "B", "C").stream()
-                        .map(restore -> FaultSchedule.of(join(before, List.of(restore)))))
+            .flatMap(before ->
+                RESTORE.of("A", "B", "C").stream()
+                    .map(restore -> FaultSchedule.of(join(before, List.of(restore)))))
             .toList();
     actAsOneNode(1, THREE, schedules);
   }
@@ -207,9 +206,8 @@ final class ClientScriptSimulationTest {
   void linearizableAcrossAFlush() {
     List<FaultSchedule> schedules =
         join(CUTS, OF_PROCESSES).stream()
-            .flatMap(
-                fault ->
-                    FLUSH.of("A", "B").stream().map(to -> FaultSchedule.of(List.of(fault, to))))
+            .flatMap(fault ->
+                FLUSH.of("A", "B").stream().map(to -> FaultSchedule.of(List.of(fault, to))))
             .toList();
     actAsOneNode(1, THREE, schedules);
   }

@@ -75,11 +75,10 @@ final class ClockSimulationTest {
     }
     cluster.simulation.runFor(Effort.IS_FULL ? History.ANSWER_WITHIN : Duration.ofSeconds(1));
     assertThat(reads)
-        .allSatisfy(
-            read -> {
-              assertThat(read.isDone()).as("%s", read).isTrue();
-              assertThat(read.reply()).as("%s", read).isNotEqualTo(Answer.NIL);
-            });
+        .allSatisfy(read -> {
+          assertThat(read.isDone()).as("%s", read).isTrue();
+          assertThat(read.reply()).as("%s", read).isNotEqualTo(Answer.NIL);
+        });
   }
 
   @Test

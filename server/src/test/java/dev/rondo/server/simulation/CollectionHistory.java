@@ -63,12 +63,11 @@ final class CollectionHistory {
     }
     ElementEdits rewritten = new ElementEdits();
     held(after)
-        .forEach(
-            (element, counters) -> {
-              if (counters.contains(latest.counter())) {
-                rewritten.add(element);
-              }
-            });
+        .forEach((element, counters) -> {
+          if (counters.contains(latest.counter())) {
+            rewritten.add(element);
+          }
+        });
     return after.version().lastChange() != latest.counter() || after.isTombstone()
         ? () -> {}
         : () -> add(key, latest, before, new Change.Edit(after.type(), rewritten));
@@ -118,9 +117,8 @@ final class CollectionHistory {
           boolean holds =
               event.edits().edits().puts(element)
                   && others.stream()
-                      .noneMatch(
-                          other ->
-                              other.base().clock().includes(event.dot()) && other.touches(element));
+                      .noneMatch(other ->
+                          other.base().clock().includes(event.dot()) && other.touches(element));
           if (holds) {
             left.computeIfAbsent(element, any -> new HashSet<>()).add(event.dot().counter());
           }
@@ -142,10 +140,9 @@ final class CollectionHistory {
   private boolean wasLost(Key key, Event event) {
     return !event.isLeased()
         && of(key).stream()
-            .filter(
-                later ->
-                    later.dot().actor() == event.dot().actor()
-                        && later.dot().counter() > event.dot().counter())
+            .filter(later ->
+                later.dot().actor() == event.dot().actor()
+                    && later.dot().counter() > event.dot().counter())
             .anyMatch(later -> !later.base().clock().includes(event.dot()));
   }
 

@@ -96,24 +96,23 @@ final class CommitCostSimulationTest {
    */
   @Test
   void transactionOfOneSlotReachesItsLastReplicaInOneBatch() {
-    scenes(
-        s -> {
-          s.evenLinks(1);
-          List<Message> sent = new ArrayList<>();
-          s.cluster.network.addTap((from, to, connectionClass, message) -> sent.add(message));
-          for (SimMember client : List.of(s.a, s.b, s.c)) {
-            String like = "MULTI; SADD %slikers %s; HINCRBY %1$scounts likes 1; EXEC";
-            String post = s.keyOf(s.a);
-            s.reply(client, like, post, "first"); // A learns how promptly its replicas answer
-            s.pass(IDLE_MILLIS);
-            sent.clear();
+    scenes(s -> {
+      s.evenLinks(1);
+      List<Message> sent = new ArrayList<>();
+      s.cluster.network.addTap((from, to, connectionClass, message) -> sent.add(message));
+      for (SimMember client : List.of(s.a, s.b, s.c)) {
+        String like = "MULTI; SADD %slikers %s; HINCRBY %1$scounts likes 1; EXEC";
+        String post = s.keyOf(s.a);
+        s.reply(client, like, post, "first"); // A learns how promptly its replicas answer
+        s.pass(IDLE_MILLIS);
+        sent.clear();
 
-            assertThat(s.reply(client, like, post, "second")).isEqualTo("1, 2");
-            s.pass(5 * HOP_MILLIS);
+        assertThat(s.reply(client, like, post, "second")).isEqualTo("1, 2");
+        s.pass(5 * HOP_MILLIS);
 
-            assertThat(sent).filteredOn(WriteMessages.Batch.class::isInstance).hasSize(4);
-          }
-        });
+        assertThat(sent).filteredOn(WriteMessages.Batch.class::isInstance).hasSize(4);
+      }
+    });
   }
 
   private void count(Message message) {
@@ -149,15 +148,14 @@ final class CommitCostSimulationTest {
   /** Runs commands one after the other, and returns their round trips. */
   private static long run(CommitScene s, String lines) {
     return Stream.of(lines.split(", "))
-        .mapToLong(
-            line -> {
-              Traffic client = new Traffic(s.cluster);
-              Exchange exchange = client.begin(s.a, line);
-              s.until("the reply", exchange::hasEnded);
-              assertThat(exchange.answer().isDone()).as("%s", exchange).isTrue();
-              s.pass(4 * HOP_MILLIS); // the next command shares no batch with this one
-              return exchange.millis() / (2 * HOP_MILLIS);
-            })
+        .mapToLong(line -> {
+          Traffic client = new Traffic(s.cluster);
+          Exchange exchange = client.begin(s.a, line);
+          s.until("the reply", exchange::hasEnded);
+          assertThat(exchange.answer().isDone()).as("%s", exchange).isTrue();
+          s.pass(4 * HOP_MILLIS); // the next command shares no batch with this one
+          return exchange.millis() / (2 * HOP_MILLIS);
+        })
         .sum();
   }
 }

@@ -66,16 +66,15 @@ final class CommitScene {
     this.a = ofLastSlot.get(0);
     this.b = ofLastSlot.get(1);
     this.c = ofLastSlot.get(2);
-    cluster.history.observe(
-        (node, key, row) -> {
-          if (key.isHidden()) {
-            tables.add(key);
-            tableRows += hasEntry(row) ? 1 : 0;
-            entriesOf(row).forEach(name -> entries.add(List.of(node, name)));
-          } else if (row.hasIntent()) {
-            intentKeys.add(key);
-          }
-        });
+    cluster.history.observe((node, key, row) -> {
+      if (key.isHidden()) {
+        tables.add(key);
+        tableRows += hasEntry(row) ? 1 : 0;
+        entriesOf(row).forEach(name -> entries.add(List.of(node, name)));
+      } else if (row.hasIntent()) {
+        intentKeys.add(key);
+      }
+    });
     cluster.awaitTime();
     evenLinks(HOP_MILLIS);
   }

@@ -55,17 +55,16 @@ final class CopySimulationTest {
           SimCluster.of(simulation, nodes).slowPercent(20).sloppy(false).fixedShares().formed();
       await(push(SOURCE, items));
       simulation.runFor(Duration.ofMillis(500));
-      cluster.network.addTap(
-          (from, to, connectionClass, message) -> {
-            if (message instanceof WriteMessages.Write
-                || message instanceof WriteMessages.Batch
-                || message instanceof ReadMessages.ReadReply
-                || message instanceof ReadMessages.RangesReply) {
-              int bytes = (int) MessageCodec.frame(message).tailBytes();
-              assertThat(bytes).as("%s", message).isLessThan(ITEMS * ITEM_BYTES / 4);
-              sentBytes += bytes;
-            }
-          });
+      cluster.network.addTap((from, to, connectionClass, message) -> {
+        if (message instanceof WriteMessages.Write
+            || message instanceof WriteMessages.Batch
+            || message instanceof ReadMessages.ReadReply
+            || message instanceof ReadMessages.RangesReply) {
+          int bytes = (int) MessageCodec.frame(message).tailBytes();
+          assertThat(bytes).as("%s", message).isLessThan(ITEMS * ITEM_BYTES / 4);
+          sentBytes += bytes;
+        }
+      });
     }
 
     SimMember replica(Key key, int place) {
@@ -74,12 +73,8 @@ final class CopySimulationTest {
     }
 
     CompletableFuture<Boolean> push(Key key, List<String> values) {
-      return begin(
-          done ->
-              replica(key, 0)
-                  .node()
-                  .keyspace()
-                  .update(key, Consistency.QUORUM, pushing(values), done));
+      return begin(done ->
+          replica(key, 0).node().keyspace().update(key, Consistency.QUORUM, pushing(values), done));
     }
 
     void await(CompletableFuture<Boolean> reply) {
@@ -131,15 +126,14 @@ final class CopySimulationTest {
               to, Update.ofVersion((current, now) -> Change.adopt(true, source, Entry.NO_EXPIRY)));
           return view.update(from, Update.ofVersion((current, now) -> Change.delete(true)));
         };
-    return begin(
-        done ->
-            at.node()
-                .keyspace()
-                .transactInSteps(
-                    List.of(from, to),
-                    Consistency.QUORUM,
-                    Transaction.of(Transaction.Kind.MOVES, work),
-                    done));
+    return begin(done ->
+        at.node()
+            .keyspace()
+            .transactInSteps(
+                List.of(from, to),
+                Consistency.QUORUM,
+                Transaction.of(Transaction.Kind.MOVES, work),
+                done));
   }
 
   private static CompletableFuture<Boolean> moveFirstItem(SimMember at) {

@@ -44,61 +44,56 @@ final class EvictionSimulationTest {
 
   @Test
   void leaseholderEvictsKeysWithATtlFromAllReplicas() {
-    play(
-        scene -> {
-          String kept = scene.keys.get(0);
-          assertThat(scene.ask("PERSIST " + kept)).isEqualTo("1");
+    play(scene -> {
+      String kept = scene.keys.get(0);
+      assertThat(scene.ask("PERSIST " + kept)).isEqualTo("1");
 
-          scene.full.eviction().limit(1, EvictionPolicy.VOLATILE_LRU);
-          scene.pass(2);
+      scene.full.eviction().limit(1, EvictionPolicy.VOLATILE_LRU);
+      scene.pass(2);
 
-          assertThat(scene.full.eviction().evictedKeys()).isEqualTo(5);
-          scene.full.vanish();
-          scene.pass(2);
-          assertThat(scene.keys)
-              .filteredOn(key -> scene.ask("EXISTS " + key).equals("1"))
-              .containsExactly(kept);
-        });
+      assertThat(scene.full.eviction().evictedKeys()).isEqualTo(5);
+      scene.full.vanish();
+      scene.pass(2);
+      assertThat(scene.keys)
+          .filteredOn(key -> scene.ask("EXISTS " + key).equals("1"))
+          .containsExactly(kept);
+    });
   }
 
   /** The limit stays while the node returns, and takes its slots back with stale rows. */
   @Test
   void partitionedNodeEvictsNothingByItsStaleCopy() {
-    play(
-        scene -> {
-          List<String> persistent = scene.keys.subList(0, 3);
-          List<String> extended = scene.keys.subList(3, 6);
-          scene.cluster.network.isolate(List.of(scene.full.machine));
-          scene.pass(6);
-          persistent.forEach(key -> assertThat(scene.ask("PERSIST " + key)).isEqualTo("1"));
-          extended.forEach(key -> assertThat(scene.ask("HSET " + key + " seen 1")).isEqualTo("1"));
+    play(scene -> {
+      List<String> persistent = scene.keys.subList(0, 3);
+      List<String> extended = scene.keys.subList(3, 6);
+      scene.cluster.network.isolate(List.of(scene.full.machine));
+      scene.pass(6);
+      persistent.forEach(key -> assertThat(scene.ask("PERSIST " + key)).isEqualTo("1"));
+      extended.forEach(key -> assertThat(scene.ask("HSET " + key + " seen 1")).isEqualTo("1"));
 
-          scene.full.eviction().limit(1, EvictionPolicy.VOLATILE_LRU);
-          scene.pass(2);
-          assertThat(scene.full.eviction().evictedKeys()).isZero();
-          scene.cluster.heal();
+      scene.full.eviction().limit(1, EvictionPolicy.VOLATILE_LRU);
+      scene.pass(2);
+      assertThat(scene.full.eviction().evictedKeys()).isZero();
+      scene.cluster.heal();
 
-          persistent.forEach(
-              key -> assertThat(scene.ask("HGET " + key + " user")).isEqualTo("ada"));
-          extended.forEach(key -> assertThat(scene.ask("HLEN " + key)).isIn("0", "2"));
-        });
+      persistent.forEach(key -> assertThat(scene.ask("HGET " + key + " user")).isEqualTo("ada"));
+      extended.forEach(key -> assertThat(scene.ask("HLEN " + key)).isIn("0", "2"));
+    });
   }
 
   /** The node still counts the others as live, and has missed the write. */
   @Test
   void nodeThatResumesEvictsNothingByItsStaleCopy() {
-    play(
-        scene -> {
-          scene.full.pause();
-          scene.pass(2);
-          scene.keys.forEach(key -> assertThat(scene.ask("PERSIST " + key)).isEqualTo("1"));
+    play(scene -> {
+      scene.full.pause();
+      scene.pass(2);
+      scene.keys.forEach(key -> assertThat(scene.ask("PERSIST " + key)).isEqualTo("1"));
 
-          scene.full.resume();
-          scene.full.eviction().limit(1, EvictionPolicy.VOLATILE_LRU);
-          scene.cluster.heal();
+      scene.full.resume();
+      scene.full.eviction().limit(1, EvictionPolicy.VOLATILE_LRU);
+      scene.cluster.heal();
 
-          scene.keys.forEach(
-              key -> assertThat(scene.ask("HGET " + key + " user")).isEqualTo("ada"));
-        });
+      scene.keys.forEach(key -> assertThat(scene.ask("HGET " + key + " user")).isEqualTo("ada"));
+    });
   }
 }

@@ -209,12 +209,11 @@ final class ExpiryEvents {
       if (now < session.dueNanos) {
         session.isExempt |= mayLoseKeys.getAsBoolean();
         session.dueNanos = Math.max(session.dueNanos, isPostponed ? now + FAILOVER_NANOS : 0);
-        lastFailedNanos.forEach(
-            (member, nanos) -> {
-              if (nanos > session.earliestNanos - FAILOVER_NANOS) {
-                session.failed.add(member);
-              }
-            });
+        lastFailedNanos.forEach((member, nanos) -> {
+          if (nanos > session.earliestNanos - FAILOVER_NANOS) {
+            session.failed.add(member);
+          }
+        });
       }
     }
     client.after(Duration.ofMillis(100), this::watch);

@@ -125,126 +125,117 @@ final class FailedWriteSimulationTest {
 
   @Test
   void writeOnAMajorityIsNotReadBeforeTheLeaseholderHasIt() {
-    play(
-        s -> {
-          s.turnUpAt(s.b);
-          s.turnUpAt(s.c);
-          s.assertThatLeaseholderAgreesWithReader();
-        });
+    play(s -> {
+      s.turnUpAt(s.b);
+      s.turnUpAt(s.c);
+      s.assertThatLeaseholderAgreesWithReader();
+    });
   }
 
   @Test
   void failedDeletionRemovesNothingOfAHashThatTheNextLeaseholderHasChanged() {
-    play(
-        s -> {
-          assertThat(s.reply(s.a, "HSET {k}h user ada")).isEqualTo("1");
-          s.cluster.network.isolate(List.of(s.a.machine));
-          assertThat(s.reply(s.a, "DEL {k}h")).startsWith("TIMEOUT");
-          assertThat(s.reply(s.b, "HSET {k}h seen 1")).isEqualTo("1");
-          s.cluster.network.heal();
-          s.awaitLease();
-          assertThat(s.reply(s.a, "HMGET {k}h user seen")).isEqualTo("ada, 1");
-        });
+    play(s -> {
+      assertThat(s.reply(s.a, "HSET {k}h user ada")).isEqualTo("1");
+      s.cluster.network.isolate(List.of(s.a.machine));
+      assertThat(s.reply(s.a, "DEL {k}h")).startsWith("TIMEOUT");
+      assertThat(s.reply(s.b, "HSET {k}h seen 1")).isEqualTo("1");
+      s.cluster.network.heal();
+      s.awaitLease();
+      assertThat(s.reply(s.a, "HMGET {k}h user seen")).isEqualTo("ada, 1");
+    });
   }
 
   /** The leaseholder has made the latest event, but not the value. */
   @Test
   void writeBesideTheLeaseholdersTouchIsNotReadBeforeTheLeaseholderHasIt() {
-    play(
-        s -> {
-          assertThat(s.reply(s.a, "EXPIRE {k}1 1000")).isEqualTo("1");
-          s.pass(100);
-          s.turnUpAt(s.b);
-          s.assertThatLeaseholderAgreesWithReader();
-        });
+    play(s -> {
+      assertThat(s.reply(s.a, "EXPIRE {k}1 1000")).isEqualTo("1");
+      s.pass(100);
+      s.turnUpAt(s.b);
+      s.assertThatLeaseholderAgreesWithReader();
+    });
   }
 
   /** With more than three replicas, its source and the leaseholder would be no majority. */
   @Test
   void writeThatAntiEntropyBringsToTheLeaseholderIsNotReadFromItAlone() {
-    play(
-        s -> {
-          byte[] row = EntryCodec.encode(StoredRow.of(s.failed));
-          s.a.receive(
-              s.b.id(),
-              new RepairMessages.RepairRow(1, s.a.node().state().epoch(), 0, ONE, row),
-              reply -> {});
-          s.pass(10);
+    play(s -> {
+      byte[] row = EntryCodec.encode(StoredRow.of(s.failed));
+      s.a.receive(
+          s.b.id(),
+          new RepairMessages.RepairRow(1, s.a.node().state().epoch(), 0, ONE, row),
+          reply -> {});
+      s.pass(10);
 
-          assertThat(s.reply(s.a, "GET {k}1")).isEqualTo("2");
+      assertThat(s.reply(s.a, "GET {k}1")).isEqualTo("2");
 
-          s.a.vanish();
-          assertThat(s.reply(s.b, "GET {k}1")).isEqualTo("2");
-        });
+      s.a.vanish();
+      assertThat(s.reply(s.b, "GET {k}1")).isEqualTo("2");
+    });
   }
 
   @Test
   void writeThatAReadRepairsIsNotReadBeforeTheLeaseholderHasIt() {
-    play(
-        s -> {
-          s.turnUpAt(s.b);
-          s.assertThatLeaseholderAgreesWithReader();
-        });
+    play(s -> {
+      s.turnUpAt(s.b);
+      s.assertThatLeaseholderAgreesWithReader();
+    });
   }
 
   /** A has lost the record of its write in a crash, and keeps no hint. */
   @Test
   void memberOfALargeSetIsNotReportedAsPresentWithoutAMajority() {
-    play(
-        s -> {
-          Key set = new Key(0, SimCommand.bytes("{k}s"));
-          assertThat(s.reply(s.a, "SADD {k}s " + "x".repeat(20_000))).isEqualTo("1");
-          s.pass(100);
-          Entry before = s.b.applied(set);
-          assertThat(s.reply(s.a, "SADD {k}s new")).isEqualTo("1");
-          s.pass(100);
-          s.b.alter(set, before);
-          s.c.alter(set, before);
-          s.a.node().leases().endTerms();
+    play(s -> {
+      Key set = new Key(0, SimCommand.bytes("{k}s"));
+      assertThat(s.reply(s.a, "SADD {k}s " + "x".repeat(20_000))).isEqualTo("1");
+      s.pass(100);
+      Entry before = s.b.applied(set);
+      assertThat(s.reply(s.a, "SADD {k}s new")).isEqualTo("1");
+      s.pass(100);
+      s.b.alter(set, before);
+      s.c.alter(set, before);
+      s.a.node().leases().endTerms();
 
-          assertThat(s.reply(s.a, "SADD {k}s new")).isEqualTo("0");
+      assertThat(s.reply(s.a, "SADD {k}s new")).isEqualTo("0");
 
-          s.a.vanish();
-          assertThat(s.reply(s.b, "SISMEMBER {k}s new")).isEqualTo("1");
-        });
+      s.a.vanish();
+      assertThat(s.reply(s.b, "SISMEMBER {k}s new")).isEqualTo("1");
+    });
   }
 
   @Test
   void keyIsNotReadAsExpiredWhileTheLeaseholderHasRenewedIt() {
-    play(
-        s -> {
-          s.renewOnLeaseholderAlone();
-          s.assertThatLeaseholderAgreesWithReader();
-        });
+    play(s -> {
+      s.renewOnLeaseholderAlone();
+      s.assertThatLeaseholderAgreesWithReader();
+    });
   }
 
   /** The other key is renewed in time, and its old expiry passes while the read waits. */
   @Test
   void readOfSeveralKeysMissesNoRenewal() {
-    play(
-        s -> {
-          s.renewOnLeaseholderAlone();
-          String other = s.cluster.keyOf(s.b, "other");
-          assertThat(s.reply(s.b, "SET " + other + " 3 PX 200")).isEqualTo("OK");
-          s.a.pause();
-          Supplier<String> read = s.send(s.c, "MGET {k}1 " + other);
-          s.pass(120);
-          assertThat(s.reply(s.b, "PERSIST " + other)).isEqualTo("1");
-          s.pass(180);
-          s.a.resume();
-          assertThat(read.get()).isEqualTo("2, 3");
-        });
+    play(s -> {
+      s.renewOnLeaseholderAlone();
+      String other = s.cluster.keyOf(s.b, "other");
+      assertThat(s.reply(s.b, "SET " + other + " 3 PX 200")).isEqualTo("OK");
+      s.a.pause();
+      Supplier<String> read = s.send(s.c, "MGET {k}1 " + other);
+      s.pass(120);
+      assertThat(s.reply(s.b, "PERSIST " + other)).isEqualTo("1");
+      s.pass(180);
+      s.a.resume();
+      assertThat(read.get()).isEqualTo("2, 3");
+    });
   }
 
   @Test
   void readWaitsUntilTheLeaseOfALostLeaseholderHasEnded() {
-    play(
-        s -> {
-          s.turnUpAt(s.b);
-          s.a.vanish();
-          long lostNanos = s.simulation.nowNanos();
-          assertThat(s.reply(s.c, "GET {k}1")).isEqualTo("2");
-          assertThat(s.simulation.nowNanos() - lostNanos).isBetween(400_000_000L, 800_000_000L);
-        });
+    play(s -> {
+      s.turnUpAt(s.b);
+      s.a.vanish();
+      long lostNanos = s.simulation.nowNanos();
+      assertThat(s.reply(s.c, "GET {k}1")).isEqualTo("2");
+      assertThat(s.simulation.nowNanos() - lostNanos).isBetween(400_000_000L, 800_000_000L);
+    });
   }
 }

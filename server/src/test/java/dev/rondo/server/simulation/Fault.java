@@ -197,10 +197,9 @@ enum Fault {
   private static void sever(SimNetwork network, SimNode one, SimNode other) {
     List<NodeId> ends = List.of(one.id(), other.id());
     network.cut(one, other);
-    network.drop(
-        (from, to, message) ->
-            message instanceof RelayMessages.Relay relay
-                ? ends.contains(relay.from()) && ends.contains(relay.to())
-                : message instanceof Message.Gossip && from == one);
+    network.drop((from, to, message) ->
+        message instanceof RelayMessages.Relay relay
+            ? ends.contains(relay.from()) && ends.contains(relay.to())
+            : message instanceof Message.Gossip && from == one);
   }
 }

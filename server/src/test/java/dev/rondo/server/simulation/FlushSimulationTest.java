@@ -95,14 +95,13 @@ final class FlushSimulationTest {
     /** Lets the flush reach only some nodes, whose confirmations are lost. */
     void interruptFlush(SimMember... reached) {
       CompletableFuture<Boolean> isSent = new CompletableFuture<>();
-      cluster.network.drop(
-          (from, to, message) -> {
-            if (message instanceof FlushMessages.ApplyFlush) {
-              isSent.complete(true);
-              return List.of(reached).stream().noneMatch(member -> member.machine == to);
-            }
-            return isSent.isDone() && message instanceof FlushMessages.FlushState;
-          });
+      cluster.network.drop((from, to, message) -> {
+        if (message instanceof FlushMessages.ApplyFlush) {
+          isSent.complete(true);
+          return List.of(reached).stream().noneMatch(member -> member.machine == to);
+        }
+        return isSent.isDone() && message instanceof FlushMessages.FlushState;
+      });
       a.connect(Witness.NONE, Level.Named.QUORUM).send(List.of("FLUSHALL"), answer -> {});
       simulation.runUntil("the flush is applied", Duration.ofSeconds(1), isSent::isDone);
       pass(30);
@@ -130,107 +129,97 @@ final class FlushSimulationTest {
 
   @Test
   void noSessionOutlivesAFlushUnderWrites() {
-    play(
-        scene -> {
-          scene.isRenewing = true;
-          for (int i = 0; i < KEYS.size(); i++) {
-            scene.renew(scene.cluster.member(i % 3), KEYS.get(i), i % 2 == 0);
-          }
-          scene.pass(20);
+    play(scene -> {
+      scene.isRenewing = true;
+      for (int i = 0; i < KEYS.size(); i++) {
+        scene.renew(scene.cluster.member(i % 3), KEYS.get(i), i % 2 == 0);
+      }
+      scene.pass(20);
 
-          assertThat(scene.ask(scene.a, "FLUSHALL")).isEqualTo("OK");
-          scene.gone.addAll(KEYS);
-          scene.pass(20);
-          scene.isRenewing = false;
+      assertThat(scene.ask(scene.a, "FLUSHALL")).isEqualTo("OK");
+      scene.gone.addAll(KEYS);
+      scene.pass(20);
+      scene.isRenewing = false;
 
-          assertThat(scene.survivors()).isEmpty();
-        });
+      assertThat(scene.survivors()).isEmpty();
+    });
   }
 
   @Test
   void flushesInARowHoldRequestsOnlyWhileTheyRun() {
-    play(
-        scene -> {
-          long beginNanos = scene.simulation.nowNanos();
-          for (int i = 0; i < 10; i++) {
-            assertThat(scene.ask(scene.b, "SET s1 ada NX")).isEqualTo(i == 0 ? Answer.NIL : "OK");
-            assertThat(scene.ask(scene.a, "FLUSHDB")).isEqualTo("OK");
-          }
+    play(scene -> {
+      long beginNanos = scene.simulation.nowNanos();
+      for (int i = 0; i < 10; i++) {
+        assertThat(scene.ask(scene.b, "SET s1 ada NX")).isEqualTo(i == 0 ? Answer.NIL : "OK");
+        assertThat(scene.ask(scene.a, "FLUSHDB")).isEqualTo("OK");
+      }
 
-          assertThat(Duration.ofNanos(scene.simulation.nowNanos() - beginNanos))
-              .isLessThan(Duration.ofMillis(800));
-        });
+      assertThat(Duration.ofNanos(scene.simulation.nowNanos() - beginNanos))
+          .isLessThan(Duration.ofMillis(800));
+    });
   }
 
   /** The node has rows from after the flush when it learns of it. They have to stay. */
   @Test
   void nodeThatMissedAFlushAppliesItLater() {
-    play(
-        scene -> {
-          scene.interruptFlush(
-              scene.cluster.members.stream()
-                  .filter(each -> each != scene.c)
-                  .toArray(SimMember[]::new));
-          switch (scene.simulation.schedule().variant("fault", List.of(0, 0, 1, 1, 2, 2))) {
-            case 0 -> scene.c.crash();
-            case 1 -> scene.c.pause();
-            default -> scene.cluster.network.isolate(List.of(scene.c.machine));
-          }
-          scene.pass(2500);
-          assertThat(scene.read(scene.b)).isEmpty();
-          String later = scene.cluster.keyOf(scene.b, "later");
-          assertThat(scene.ask(scene.b, "SET " + later + " 1")).isEqualTo("OK");
+    play(scene -> {
+      scene.interruptFlush(
+          scene.cluster.members.stream().filter(each -> each != scene.c).toArray(SimMember[]::new));
+      switch (scene.simulation.schedule().variant("fault", List.of(0, 0, 1, 1, 2, 2))) {
+        case 0 -> scene.c.crash();
+        case 1 -> scene.c.pause();
+        default -> scene.cluster.network.isolate(List.of(scene.c.machine));
+      }
+      scene.pass(2500);
+      assertThat(scene.read(scene.b)).isEmpty();
+      String later = scene.cluster.keyOf(scene.b, "later");
+      assertThat(scene.ask(scene.b, "SET " + later + " 1")).isEqualTo("OK");
 
-          assertThat(scene.survivors()).isEmpty();
-          assertThat(scene.cluster.copies(new Key(0, SimCommand.bytes(later))))
-              .doesNotContainNull();
-        });
+      assertThat(scene.survivors()).isEmpty();
+      assertThat(scene.cluster.copies(new Key(0, SimCommand.bytes(later)))).doesNotContainNull();
+    });
   }
 
   @Test
   void membersFinishAFlushWhoseCoordinatorHasDied() {
-    play(
-        scene -> {
-          scene.interruptFlush(scene.b);
-          scene.a.vanish();
-          scene.pass(1500);
+    play(scene -> {
+      scene.interruptFlush(scene.b);
+      scene.a.vanish();
+      scene.pass(1500);
 
-          assertThat(scene.read(scene.c)).isEmpty();
-          assertThat(scene.survivors()).isEmpty();
-        });
+      assertThat(scene.read(scene.c)).isEmpty();
+      assertThat(scene.survivors()).isEmpty();
+    });
   }
 
   /** Only B has flushed. The others go on, and write until it returns. */
   @Test
   void writesAfterAnInterruptedFlushSurviveItsEnd() {
-    play(
-        scene -> {
-          scene.interruptFlush(scene.b);
-          scene.b.vanish();
-          scene.pass(1500);
-          assertThat(scene.read(scene.a)).isEqualTo(KEYS);
-          List<String> renewed = KEYS.subList(0, 6);
-          renewed.forEach(
-              key -> assertThat(scene.ask(scene.c, "EXPIRE " + key + " 99")).isEqualTo("1"));
-          if (scene.simulation.schedule().variant("crash")) {
-            scene.a.crash();
-          }
+    play(scene -> {
+      scene.interruptFlush(scene.b);
+      scene.b.vanish();
+      scene.pass(1500);
+      assertThat(scene.read(scene.a)).isEqualTo(KEYS);
+      List<String> renewed = KEYS.subList(0, 6);
+      renewed.forEach(
+          key -> assertThat(scene.ask(scene.c, "EXPIRE " + key + " 99")).isEqualTo("1"));
+      if (scene.simulation.schedule().variant("crash")) {
+        scene.a.crash();
+      }
 
-          assertThat(scene.survivors()).isEqualTo(renewed);
-        });
+      assertThat(scene.survivors()).isEqualTo(renewed);
+    });
   }
 
   @Test
   void flushThatMeetsAHangingNodeDoesNothing() {
-    play(
-        scene -> {
-          scene.cluster.network.drop(
-              (from, to, message) ->
-                  message instanceof FlushMessages.HoldForFlush && to == scene.c.machine);
+    play(scene -> {
+      scene.cluster.network.drop((from, to, message) ->
+          message instanceof FlushMessages.HoldForFlush && to == scene.c.machine);
 
-          assertThat(scene.ask(scene.a, "FLUSHALL")).startsWith("CLUSTERDOWN");
+      assertThat(scene.ask(scene.a, "FLUSHALL")).startsWith("CLUSTERDOWN");
 
-          assertThat(scene.survivors()).isEqualTo(KEYS);
-        });
+      assertThat(scene.survivors()).isEqualTo(KEYS);
+    });
   }
 }

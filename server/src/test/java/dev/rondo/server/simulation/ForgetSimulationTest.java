@@ -123,9 +123,8 @@ final class ForgetSimulationTest {
           Topology plan = first.node().topology();
           List<String> names =
               SimClient.keys("s", 10_000).stream()
-                  .filter(
-                      name ->
-                          cluster.present().stream().anyMatch(each -> loses(plan, each, key(name))))
+                  .filter(name ->
+                      cluster.present().stream().anyMatch(each -> loses(plan, each, key(name))))
                   .limit(SESSIONS)
                   .toList();
           assertThat(names).isNotEmpty();

@@ -312,13 +312,12 @@ final class History {
             .add(operation.asCall());
       }
     }
-    calls.forEach(
-        (key, ofKey) -> {
-          String contradiction = check.contradiction(ofKey);
-          if (contradiction != null) {
-            throw new AssertionError("%s: %s".formatted(key, contradiction));
-          }
-        });
+    calls.forEach((key, ofKey) -> {
+      String contradiction = check.contradiction(ofKey);
+      if (contradiction != null) {
+        throw new AssertionError("%s: %s".formatted(key, contradiction));
+      }
+    });
   }
 
   /** Every acknowledged write was seen by what a majority of the replicas holds. */

@@ -43,9 +43,8 @@ final class LateReadSimulationTest {
           SimMember leaseholder = cluster.member(0);
           String name = storedKey(cluster, leaseholder);
           AtomicInteger hedges = new AtomicInteger();
-          cluster.network.drop(
-              (from, to, message) ->
-                  message instanceof ReadMessages.Read && hedges.incrementAndGet() > 0);
+          cluster.network.drop((from, to, message) ->
+              message instanceof ReadMessages.Read && hedges.incrementAndGet() > 0);
           leaseholder.throttle(Duration.ofMillis(200));
           assertThat(cluster.ask(cluster.member(1), "GET " + name).text()).isEqualTo(VALUE);
           assertThat(hedges).hasPositiveValue();

@@ -153,13 +153,12 @@ final class LeaseSimulationTest {
     play(
         3,
         s -> {
-          s.cluster.network.addTap(
-              (from, to, connectionClass, message) -> {
-                if (message instanceof WriteMessages.Batch batch) {
-                  assertThat(BatchCodec.decode(batch))
-                      .noneMatch(item -> item.lease() == WriteMessages.Write.WITHOUT_LEASE);
-                }
-              });
+          s.cluster.network.addTap((from, to, connectionClass, message) -> {
+            if (message instanceof WriteMessages.Batch batch) {
+              assertThat(BatchCodec.decode(batch))
+                  .noneMatch(item -> item.lease() == WriteMessages.Write.WITHOUT_LEASE);
+            }
+          });
           s.cluster.network.breakConnections(s.a.machine, s.b.machine);
           for (int i = 0; i < 300; i++) {
             s.begin(s.a, Kind.INCR, "");

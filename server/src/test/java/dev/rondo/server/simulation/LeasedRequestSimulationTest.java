@@ -292,12 +292,11 @@ final class LeasedRequestSimulationTest {
         s -> {
           s.pass(12_000); // until no lease changes any more
           List<Message> attempts = new ArrayList<>();
-          s.cluster.network.addTap(
-              (from, to, connectionClass, message) -> {
-                if (message instanceof ForwardMessages.ForwardBatch) {
-                  attempts.add(message);
-                }
-              });
+          s.cluster.network.addTap((from, to, connectionClass, message) -> {
+            if (message instanceof ForwardMessages.ForwardBatch) {
+              attempts.add(message);
+            }
+          });
           s.cluster.network.cutOneWay(s.c.machine, s.a.machine);
           Operation write = s.begin(s.c, Kind.SET, "2");
           s.simulation.runUntil("it is repeated", LONG_ENOUGH, write::isDone);

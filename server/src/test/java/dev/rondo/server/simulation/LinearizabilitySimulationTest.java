@@ -104,9 +104,8 @@ final class LinearizabilitySimulationTest {
           check(cluster);
           assertThat(cluster.history.operations())
               .filteredOn(operation -> operation.at.isServing())
-              .noneMatch(
-                  operation ->
-                      operation.reply().matches(".*(coordinates the slot|not a replica).*"));
+              .noneMatch(operation ->
+                  operation.reply().matches(".*(coordinates the slot|not a replica).*"));
         });
   }
 

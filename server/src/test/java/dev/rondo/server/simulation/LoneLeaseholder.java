@@ -169,17 +169,14 @@ final class LoneLeaseholder implements WritePermit, AutoCloseable {
   /** The stored row, as another node would decode it. */
   @Nullable Entry row(String key) {
     byte[] bytes =
-        await(
-            done ->
-                replica.stored(
-                    keyOf(key),
-                    true,
-                    Completions.<@Nullable Entry, byte[]>map(
-                        done,
-                        row ->
-                            row == null
-                                ? null
-                                : StoredRowCodec.encode(StoredRow.of(row.inMemory())))));
+        await(done ->
+            replica.stored(
+                keyOf(key),
+                true,
+                Completions.<@Nullable Entry, byte[]>map(
+                    done,
+                    row ->
+                        row == null ? null : StoredRowCodec.encode(StoredRow.of(row.inMemory())))));
     return bytes == null ? null : EntryCodec.decode(ByteCursor.wrap(bytes)).entry();
   }
 

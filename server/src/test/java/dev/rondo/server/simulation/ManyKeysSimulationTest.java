@@ -35,97 +35,92 @@ final class ManyKeysSimulationTest {
 
   @Test
   void noRequestToALeaseholderHasMoreThanAPartOfTheKeys() {
-    scenes(
-        s -> {
-          Pattern name = Pattern.compile("session:");
-          LongSummaryStatistics keys = new LongSummaryStatistics();
-          s.cluster.network.addTap(
-              (from, to, connectionClass, message) -> {
-                if (message instanceof ForwardMessages.ForwardBatch batch) {
-                  for (byte[] request : batch.commands()) {
-                    keys.accept(name.matcher(SimCommand.text(request)).results().count());
-                  }
-                }
-              });
+    scenes(s -> {
+      Pattern name = Pattern.compile("session:");
+      LongSummaryStatistics keys = new LongSummaryStatistics();
+      s.cluster.network.addTap((from, to, connectionClass, message) -> {
+        if (message instanceof ForwardMessages.ForwardBatch batch) {
+          for (byte[] request : batch.commands()) {
+            keys.accept(name.matcher(SimCommand.text(request)).results().count());
+          }
+        }
+      });
 
-          assertThat(text(s, s.a, "MSET " + forKeys("session:%1$d %1$d"))).isEqualTo("OK");
-          assertThat(text(s, s.a, "MGET " + forKeys("session:%d")).replace(",", ""))
-              .isEqualTo(forKeys("%d"));
-          assertThat(text(s, s.a, "DEL " + forKeys("session:%d"))).isEqualTo("" + KEYS);
-          assertThat(text(s, s.b, "EXISTS " + forKeys("session:%d"))).isEqualTo("0");
+      assertThat(text(s, s.a, "MSET " + forKeys("session:%1$d %1$d"))).isEqualTo("OK");
+      assertThat(text(s, s.a, "MGET " + forKeys("session:%d")).replace(",", ""))
+          .isEqualTo(forKeys("%d"));
+      assertThat(text(s, s.a, "DEL " + forKeys("session:%d"))).isEqualTo("" + KEYS);
+      assertThat(text(s, s.b, "EXISTS " + forKeys("session:%d"))).isEqualTo("0");
 
-          assertThat(keys.getSum()).isGreaterThan(KEYS);
-          assertThat(keys.getMax()).isLessThanOrEqualTo(KeyLocks.MANY_KEYS);
-        });
+      assertThat(keys.getSum()).isGreaterThan(KEYS);
+      assertThat(keys.getMax()).isLessThanOrEqualTo(KeyLocks.MANY_KEYS);
+    });
   }
 
   /** The slow links make the command take longer than the timeout of requests. */
   @Test
   void clientsOfItsKeysWaitLongerThanTheirTimeout() {
-    scenes(
-        s -> {
-          s.evenLinks(180);
-          CompletableFuture<Answer> large = s.begin(s.a, "MSET " + forKeys("k%d 1"));
-          s.pass(400);
-          List<CompletableFuture<Answer>> early = visit(s, 0, "INCR k%d", "EXPIRE k%d 99");
-          early.addAll(visit(s, 20, "MULTI; INCR k%1$d; INCR k1%1$d; EXEC", "SCRIPTSWAP 5 k%d"));
-          s.pass(2100);
-          assertThat(early).anyMatch(answer -> !answer.isDone());
-          assertThat(s.await(large).text()).isEqualTo("OK");
+    scenes(s -> {
+      s.evenLinks(180);
+      CompletableFuture<Answer> large = s.begin(s.a, "MSET " + forKeys("k%d 1"));
+      s.pass(400);
+      List<CompletableFuture<Answer>> early = visit(s, 0, "INCR k%d", "EXPIRE k%d 99");
+      early.addAll(visit(s, 20, "MULTI; INCR k%1$d; INCR k1%1$d; EXEC", "SCRIPTSWAP 5 k%d"));
+      s.pass(2100);
+      assertThat(early).anyMatch(answer -> !answer.isDone());
+      assertThat(s.await(large).text()).isEqualTo("OK");
 
-          assertThat(early).allSatisfy(answer -> assertThat(s.await(answer).isDone()).isTrue());
-          assertThat(text(s, s.c, "MGET k0 k1 k2 k3 k4 k5")).isEqualTo("2, 2, 2, 2, 2, 2");
-        });
+      assertThat(early).allSatisfy(answer -> assertThat(s.await(answer).isDone()).isTrue());
+      assertThat(text(s, s.c, "MGET k0 k1 k2 k3 k4 k5")).isEqualTo("2, 2, 2, 2, 2, 2");
+    });
   }
 
   @Test
   void pipelineKeepsItsOrderWithinASlot() {
-    scenes(
-        s -> {
-          s.evenLinks(180);
-          String tag = s.keyOf(s.a);
-          CompletableFuture<Answer> large =
-              s.begin(s.a, "MSET %1$sa 1 %1$sb 1 %1$sc 1 %2$s".formatted(tag, forKeys("k%d 1")));
-          s.pass(400);
-          SimConnection overtaken = s.b.connect(Witness.NONE, Level.Named.QUORUM);
-          CompletableFuture<Answer> data = s.begin(overtaken, "SET " + tag + "a 2");
-          CompletableFuture<Answer> lock = s.begin(overtaken, "SET " + tag + "free 2");
-          SimConnection patient = s.b.connect(Witness.NONE, Level.Named.QUORUM);
-          CompletableFuture<Answer> first = s.begin(patient, "SET " + tag + "b 2");
-          CompletableFuture<Answer> second = s.begin(patient, "SET " + tag + "c 2");
-          CompletableFuture<Answer> watch = s.begin(s.a, "WATCH " + tag + "a");
+    scenes(s -> {
+      s.evenLinks(180);
+      String tag = s.keyOf(s.a);
+      CompletableFuture<Answer> large =
+          s.begin(s.a, "MSET %1$sa 1 %1$sb 1 %1$sc 1 %2$s".formatted(tag, forKeys("k%d 1")));
+      s.pass(400);
+      SimConnection overtaken = s.b.connect(Witness.NONE, Level.Named.QUORUM);
+      CompletableFuture<Answer> data = s.begin(overtaken, "SET " + tag + "a 2");
+      CompletableFuture<Answer> lock = s.begin(overtaken, "SET " + tag + "free 2");
+      SimConnection patient = s.b.connect(Witness.NONE, Level.Named.QUORUM);
+      CompletableFuture<Answer> first = s.begin(patient, "SET " + tag + "b 2");
+      CompletableFuture<Answer> second = s.begin(patient, "SET " + tag + "c 2");
+      CompletableFuture<Answer> watch = s.begin(s.a, "WATCH " + tag + "a");
 
-          assertThat(s.await(lock).text()).isEqualTo("OK");
-          assertThat(large).isNotDone();
-          assertThat(s.await(large).text()).isEqualTo("OK");
-          assertThat(s.await(data).text()).contains("BUSY");
-          assertThat(List.of(first, second, watch)).allMatch(each -> s.await(each).isDone());
-          assertThat(s.reply(s.c, "MGET %1$sa %1$sb %1$sc", tag)).isEqualTo("1, 2, 2");
-        });
+      assertThat(s.await(lock).text()).isEqualTo("OK");
+      assertThat(large).isNotDone();
+      assertThat(s.await(large).text()).isEqualTo("OK");
+      assertThat(s.await(data).text()).contains("BUSY");
+      assertThat(List.of(first, second, watch)).allMatch(each -> s.await(each).isDone());
+      assertThat(s.reply(s.c, "MGET %1$sa %1$sb %1$sc", tag)).isEqualTo("1, 2, 2");
+    });
   }
 
   /** Slow links keep the write intents for longer than the timeout. */
   @Test
   void readersWaitAtItsIntentsLongerThanTheirTimeout() {
-    scenes(
-        s -> {
-          s.evenLinks(180);
-          String own = s.keyOf(s.a);
-          String other = s.keyOf(s.c);
-          CompletableFuture<Answer> large =
-              s.begin(s.a, "MSET %s 1 %s 1 %s".formatted(own, other, forKeys("k%d 1")));
-          s.simulation.runUntil("the intent", Duration.ofSeconds(9), () -> s.hasIntent(s.a, own));
-          List<CompletableFuture<Answer>> reads = new ArrayList<>();
-          for (SimMember at : s.cluster.members) {
-            reads.add(s.begin(at, "GET " + own));
-            reads.add(s.begin(at, "MGET " + own + " " + other));
-          }
-          s.pass(2100);
-          assertThat(s.hasIntent(s.a, own)).isTrue();
-          assertThat(s.await(large).text()).isEqualTo("OK");
+    scenes(s -> {
+      s.evenLinks(180);
+      String own = s.keyOf(s.a);
+      String other = s.keyOf(s.c);
+      CompletableFuture<Answer> large =
+          s.begin(s.a, "MSET %s 1 %s 1 %s".formatted(own, other, forKeys("k%d 1")));
+      s.simulation.runUntil("the intent", Duration.ofSeconds(9), () -> s.hasIntent(s.a, own));
+      List<CompletableFuture<Answer>> reads = new ArrayList<>();
+      for (SimMember at : s.cluster.members) {
+        reads.add(s.begin(at, "GET " + own));
+        reads.add(s.begin(at, "MGET " + own + " " + other));
+      }
+      s.pass(2100);
+      assertThat(s.hasIntent(s.a, own)).isTrue();
+      assertThat(s.await(large).text()).isEqualTo("OK");
 
-          assertThat(reads).extracting(read -> s.await(read).text()).containsOnly("1", "1, 1");
-        });
+      assertThat(reads).extracting(read -> s.await(read).text()).containsOnly("1", "1, 1");
+    });
   }
 
   /** Sends each command for six keys, through all nodes. */
@@ -142,38 +137,35 @@ final class ManyKeysSimulationTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void crashOfItsExecutorLeavesAllOrNothing(boolean isCommitted) {
-    scenes(
-        s -> {
-          String line = "MSET " + forKeys("k%d 1");
-          if (isCommitted) {
-            var unused = s.untilCommitted(s.a, line);
-          } else {
-            var unused = s.begin(s.a, line);
-            s.untilIntent("k" + (KEYS / 2));
-          }
-          s.a.crash();
-          s.pass(3000);
+    scenes(s -> {
+      String line = "MSET " + forKeys("k%d 1");
+      if (isCommitted) {
+        var unused = s.untilCommitted(s.a, line);
+      } else {
+        var unused = s.begin(s.a, line);
+        s.untilIntent("k" + (KEYS / 2));
+      }
+      s.a.crash();
+      s.pass(3000);
 
-          assertThat(text(s, s.b, "EXISTS " + forKeys("k%d")))
-              .isEqualTo(isCommitted ? "" + KEYS : "0");
-          s.endFaults();
-          s.checkNoIntentStays();
-        });
+      assertThat(text(s, s.b, "EXISTS " + forKeys("k%d"))).isEqualTo(isCommitted ? "" + KEYS : "0");
+      s.endFaults();
+      s.checkNoIntentStays();
+    });
   }
 
   @Test
   void longPipelineOfImmediateRepliesNeedsNoDeepStack() {
-    scenes(
-        s -> {
-          List<String> lines = new ArrayList<>(List.of("MULTI"));
-          lines.addAll(Collections.nCopies(KEYS, "GET k"));
-          lines.add("DISCARD");
-          CompletableFuture<Answer> last = new CompletableFuture<>();
-          s.a.connect(Witness.NONE, Level.Named.QUORUM).send(lines, last::complete);
-          s.pass(1000);
+    scenes(s -> {
+      List<String> lines = new ArrayList<>(List.of("MULTI"));
+      lines.addAll(Collections.nCopies(KEYS, "GET k"));
+      lines.add("DISCARD");
+      CompletableFuture<Answer> last = new CompletableFuture<>();
+      s.a.connect(Witness.NONE, Level.Named.QUORUM).send(lines, last::complete);
+      s.pass(1000);
 
-          assertThat(last.thenApply(Answer::text)).isCompletedWithValue("OK");
-        });
+      assertThat(last.thenApply(Answer::text)).isCompletedWithValue("OK");
+    });
   }
 
   @Test

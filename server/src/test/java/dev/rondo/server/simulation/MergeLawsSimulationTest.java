@@ -276,10 +276,9 @@ final class MergeLawsSimulationTest {
     if (merged.expiryHybridTime() != 0) {
       Write setter =
           history.writes.stream()
-              .filter(
-                  write ->
-                      write.kind() != Kind.WRITE_BACK
-                          && dotOf(write).hybridTime() == merged.expiryHybridTime())
+              .filter(write ->
+                  write.kind() != Kind.WRITE_BACK
+                      && dotOf(write).hybridTime() == merged.expiryHybridTime())
               .min(
                   (one, other) -> Boolean.compare(one.kind() != Kind.TTL, other.kind() != Kind.TTL))
               .orElseThrow();
@@ -336,11 +335,10 @@ final class MergeLawsSimulationTest {
     if (last.creates()
         && last.row().endMillis() == Entry.NO_EXPIRY
         && history.writes.stream()
-            .allMatch(
-                write ->
-                    write.equals(last)
-                        || write.row().expireAtMillis() < last.row().createdMillis()
-                        || !write.row().hasExpiry())) {
+            .allMatch(write ->
+                write.equals(last)
+                    || write.row().expireAtMillis() < last.row().createdMillis()
+                    || !write.row().hasExpiry())) {
       assertThat(merged.isLive(world.clock().millis())).as("the last creation is live").isTrue();
     }
   }

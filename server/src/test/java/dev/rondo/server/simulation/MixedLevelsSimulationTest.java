@@ -78,10 +78,9 @@ final class MixedLevelsSimulationTest {
 
     /** As with a long backlog, a region's writes do not arrive in the other one. */
     void stopStreamFrom(String region) {
-      cluster.network.drop(
-          (from, to, message) ->
-              message instanceof RegionMessages.Import
-                  && cluster.in(region).stream().anyMatch(node -> node.machine.equals(from)));
+      cluster.network.drop((from, to, message) ->
+          message instanceof RegionMessages.Import
+              && cluster.in(region).stream().anyMatch(node -> node.machine.equals(from)));
     }
 
     /** From here on, it gets no write and no hint, unless its region imports them. */
@@ -91,11 +90,10 @@ final class MixedLevelsSimulationTest {
               .filter(node -> node.node().state().scopeOf(LOCAL).leads(CommitScene.key(key).slot()))
               .findAny()
               .orElseThrow();
-      cluster.network.drop(
-          (from, to, message) ->
-              to.equals(holder.machine)
-                  && (message instanceof WriteMessages.Batch
-                      || message instanceof WriteMessages.Write));
+      cluster.network.drop((from, to, message) ->
+          to.equals(holder.machine)
+              && (message instanceof WriteMessages.Batch
+                  || message instanceof WriteMessages.Write));
       return holder;
     }
 
@@ -116,41 +114,39 @@ final class MixedLevelsSimulationTest {
 
   @Test
   void eachQuorumSeesLocalWritesBehindABacklog() {
-    scenes(
-        scene -> {
-          scene.stopStreamFrom("west");
-          for (MixedLevels.Case template : MixedLevels.CASES) {
-            for (SimMember at : List.of(scene.east, scene.west)) {
-              MixedLevels.Case played =
-                  template.on(scene.keyOf(scene.east), scene.keyOf(scene.otherEast));
-              scene.reply(scene.west, LOCAL, played.write());
+    scenes(scene -> {
+      scene.stopStreamFrom("west");
+      for (MixedLevels.Case template : MixedLevels.CASES) {
+        for (SimMember at : List.of(scene.east, scene.west)) {
+          MixedLevels.Case played =
+              template.on(scene.keyOf(scene.east), scene.keyOf(scene.otherEast));
+          scene.reply(scene.west, LOCAL, played.write());
 
-              assertThat(scene.reply(at, EACH, played.request()))
-                  .as("%s", played)
-                  .isEqualTo(played.reply());
-              for (SimMember reader : List.of(scene.east, scene.west)) {
-                if (!played.read().isEmpty()) {
-                  assertThat(scene.reply(reader, LOCAL, played.read()))
-                      .as("%s at %s", played, reader)
-                      .isEqualTo(played.result());
-                }
-              }
+          assertThat(scene.reply(at, EACH, played.request()))
+              .as("%s", played)
+              .isEqualTo(played.reply());
+          for (SimMember reader : List.of(scene.east, scene.west)) {
+            if (!played.read().isEmpty()) {
+              assertThat(scene.reply(reader, LOCAL, played.read()))
+                  .as("%s at %s", played, reader)
+                  .isEqualTo(played.result());
             }
           }
-        });
+        }
+      }
+    });
   }
 
   @Test
   void writeAtAllSeesLocalWrites() {
-    scenes(
-        scene -> {
-          String key = scene.keyOf(scene.east);
-          scene.stopStreamFrom("west");
-          scene.reply(scene.west, LOCAL, "SET " + key + " v");
+    scenes(scene -> {
+      String key = scene.keyOf(scene.east);
+      scene.stopStreamFrom("west");
+      scene.reply(scene.west, LOCAL, "SET " + key + " v");
 
-          assertThat(scene.reply(scene.east, Level.Named.ALL, "DEL " + key)).isEqualTo("1");
-          assertThat(scene.reply(scene.west, LOCAL, "GET " + key)).isEqualTo(Answer.NIL);
-        });
+      assertThat(scene.reply(scene.east, Level.Named.ALL, "DEL " + key)).isEqualTo("1");
+      assertThat(scene.reply(scene.west, LOCAL, "GET " + key)).isEqualTo(Answer.NIL);
+    });
   }
 
   /** Both replicas are also a majority, for which a leaseholder would answer alone. */
@@ -171,57 +167,53 @@ final class MixedLevelsSimulationTest {
 
   @Test
   void readOfOneSlotAtEachQuorumDoesNotFollowLocalWrites() {
-    scenes(
-        scene -> {
-          String key = scene.keyOf(scene.east);
-          scene.stopStreamFrom("west");
-          scene.reply(scene.west, LOCAL, "SET " + key + " v");
-          List<Answer> answers = new ArrayList<>();
+    scenes(scene -> {
+      String key = scene.keyOf(scene.east);
+      scene.stopStreamFrom("west");
+      scene.reply(scene.west, LOCAL, "SET " + key + " v");
+      List<Answer> answers = new ArrayList<>();
 
-          scene
-              .east
-              .connect(Witness.NONE, LOCAL)
-              .readingAt(EACH)
-              .send(List.of("MGET %s %<sx".formatted(key)), answers::add);
+      scene
+          .east
+          .connect(Witness.NONE, LOCAL)
+          .readingAt(EACH)
+          .send(List.of("MGET %s %<sx".formatted(key)), answers::add);
 
-          scene.until("the reply", () -> !answers.isEmpty());
-          assertThat(answers.get(0).text()).isEqualTo("v, (nil)");
-        });
+      scene.until("the reply", () -> !answers.isEmpty());
+      assertThat(answers.get(0).text()).isEqualTo("v, (nil)");
+    });
   }
 
   @Test
   void readAtAWriteIntentSeesLocalWritesThatTheLeaseholderLacks() {
-    scenes(
-        scene -> {
-          String key = scene.keyOf(scene.east);
-          scene.stopStreamFrom("west");
-          // other eastern replicas answer the read, so its repair misses the leaseholder
-          scene.cluster.network.drop(
-              (from, to, message) ->
-                  message instanceof ReadMessages.Read && to.equals(scene.east.machine));
-          scene.reply(scene.east, EACH, "SADD " + key + " a");
-          scene.begin(scene.east, EACH, "MULTI;SADD %s b;SET %<sx v;EXEC".formatted(key));
-          scene.until("the intent", () -> scene.hasIntent(scene.west, key));
-          scene.reply(scene.west, LOCAL, "SADD " + key + " local");
+    scenes(scene -> {
+      String key = scene.keyOf(scene.east);
+      scene.stopStreamFrom("west");
+      // other eastern replicas answer the read, so its repair misses the leaseholder
+      scene.cluster.network.drop((from, to, message) ->
+          message instanceof ReadMessages.Read && to.equals(scene.east.machine));
+      scene.reply(scene.east, EACH, "SADD " + key + " a");
+      scene.begin(scene.east, EACH, "MULTI;SADD %s b;SET %<sx v;EXEC".formatted(key));
+      scene.until("the intent", () -> scene.hasIntent(scene.west, key));
+      scene.reply(scene.west, LOCAL, "SADD " + key + " local");
 
-          assertThat(scene.reply(scene.west, EACH, "SISMEMBER " + key + " local")).isEqualTo("1");
-        });
+      assertThat(scene.reply(scene.west, EACH, "SISMEMBER " + key + " local")).isEqualTo("1");
+    });
   }
 
   @Test
   void deletionOfADeletedKeyReachesAllRegions() {
-    scenes(
-        scene -> {
-          String key = scene.keyOf(scene.east);
-          scene.reply(scene.east, EACH, "SET " + key + " v");
-          SimMember holder = scene.westernLeaseholderWithoutWrites(key);
-          assertThat(scene.reply(scene.east, Level.Named.QUORUM, "DEL " + key)).isEqualTo("1");
-          assertThat(scene.reply(holder, LOCAL, "GET " + key)).isEqualTo("v");
+    scenes(scene -> {
+      String key = scene.keyOf(scene.east);
+      scene.reply(scene.east, EACH, "SET " + key + " v");
+      SimMember holder = scene.westernLeaseholderWithoutWrites(key);
+      assertThat(scene.reply(scene.east, Level.Named.QUORUM, "DEL " + key)).isEqualTo("1");
+      assertThat(scene.reply(holder, LOCAL, "GET " + key)).isEqualTo("v");
 
-          assertThat(scene.reply(scene.east, EACH, "DEL " + key)).isEqualTo("0");
+      assertThat(scene.reply(scene.east, EACH, "DEL " + key)).isEqualTo("0");
 
-          assertThat(scene.reply(holder, LOCAL, "GET " + key)).isEqualTo(Answer.NIL);
-        });
+      assertThat(scene.reply(holder, LOCAL, "GET " + key)).isEqualTo(Answer.NIL);
+    });
   }
 
   @Test
@@ -246,22 +238,21 @@ final class MixedLevelsSimulationTest {
 
   @Test
   void deletionIsNotAcknowledgedWithoutTheLeaseholderOfARegionThatIsCutOff() {
-    scenes(
-        scene -> {
-          String key = scene.keyOf(scene.east);
-          scene.reply(scene.east, EACH, "SET " + key + " v");
-          SimMember holder = scene.westernLeaseholderWithoutWrites(key);
-          SimMember other = holder == scene.west ? scene.cluster.in("west").get(1) : scene.west;
-          scene.stopStreamFrom("east");
-          Exchange deletion = scene.begin(scene.east, EACH, "DEL " + key);
-          scene.simulation.runFor(ONE_WAY.multipliedBy(5)); // the majorities have confirmed it
-          scene.cluster.network.isolate(List.of(holder.machine, other.machine));
-          scene.cluster.network.breakConnections(scene.east.machine, holder.machine);
-          scene.cluster.network.breakConnections(scene.east.machine, other.machine);
+    scenes(scene -> {
+      String key = scene.keyOf(scene.east);
+      scene.reply(scene.east, EACH, "SET " + key + " v");
+      SimMember holder = scene.westernLeaseholderWithoutWrites(key);
+      SimMember other = holder == scene.west ? scene.cluster.in("west").get(1) : scene.west;
+      scene.stopStreamFrom("east");
+      Exchange deletion = scene.begin(scene.east, EACH, "DEL " + key);
+      scene.simulation.runFor(ONE_WAY.multipliedBy(5)); // the majorities have confirmed it
+      scene.cluster.network.isolate(List.of(holder.machine, other.machine));
+      scene.cluster.network.breakConnections(scene.east.machine, holder.machine);
+      scene.cluster.network.breakConnections(scene.east.machine, other.machine);
 
-          assertThat(scene.reply(deletion)).startsWith("TIMEOUT");
-          assertThat(scene.reply(holder, LOCAL, "GET " + key)).isEqualTo("v");
-        });
+      assertThat(scene.reply(deletion)).startsWith("TIMEOUT");
+      assertThat(scene.reply(holder, LOCAL, "GET " + key)).isEqualTo("v");
+    });
   }
 
   /** The seed chooses the step of the transaction at which the regions are separated. */
@@ -302,57 +293,54 @@ final class MixedLevelsSimulationTest {
 
   @Test
   void transactionsCommitBesideAKeyThatRegionsKeepWriting() {
-    scenes(
-        scene -> {
-          String busy = scene.keyOf(scene.east);
-          String other = scene.keyOf(scene.otherEast);
-          List<Exchange> local = new ArrayList<>();
-          for (String line :
-              List.of(
-                  "MULTI;SADD @ g1;SADD & g1;EXEC",
-                  "SMOVE & @ g1",
-                  "MULTI;SADD @ g2;SADD @x g2;EXEC",
-                  "MULTI;SCARD @;SADD & g3;EXEC",
-                  "SINTER @ &")) {
-            Exchange global =
-                scene.begin(scene.east, EACH, line.replace("@", busy).replace("&", other));
-            while (!global.hasEnded()) {
-              SimMember at = local.size() % 2 == 0 ? scene.east : scene.west;
-              local.add(scene.begin(at, LOCAL, "SADD %s m%d".formatted(busy, local.size())));
-              scene.simulation.runFor(Duration.ofMillis(10));
-            }
-            assertThat(global.isDone()).as("%s", global).isTrue();
-          }
+    scenes(scene -> {
+      String busy = scene.keyOf(scene.east);
+      String other = scene.keyOf(scene.otherEast);
+      List<Exchange> local = new ArrayList<>();
+      for (String line :
+          List.of(
+              "MULTI;SADD @ g1;SADD & g1;EXEC",
+              "SMOVE & @ g1",
+              "MULTI;SADD @ g2;SADD @x g2;EXEC",
+              "MULTI;SCARD @;SADD & g3;EXEC",
+              "SINTER @ &")) {
+        Exchange global =
+            scene.begin(scene.east, EACH, line.replace("@", busy).replace("&", other));
+        while (!global.hasEnded()) {
+          SimMember at = local.size() % 2 == 0 ? scene.east : scene.west;
+          local.add(scene.begin(at, LOCAL, "SADD %s m%d".formatted(busy, local.size())));
+          scene.simulation.runFor(Duration.ofMillis(10));
+        }
+        assertThat(global.isDone()).as("%s", global).isTrue();
+      }
 
-          scene.healAndCatchUp();
-          assertThat(local).allMatch(each -> each.isDone() && each.millis() < ONE_WAY.toMillis());
-          for (SimMember at : List.of(scene.east, scene.west)) {
-            assertThat(scene.reply(at, LOCAL, "SCARD " + busy)).isEqualTo("" + (local.size() + 2));
-            assertThat(scene.reply(at, LOCAL, "SMEMBERS " + other)).isEqualTo("g3");
-          }
-        });
+      scene.healAndCatchUp();
+      assertThat(local).allMatch(each -> each.isDone() && each.millis() < ONE_WAY.toMillis());
+      for (SimMember at : List.of(scene.east, scene.west)) {
+        assertThat(scene.reply(at, LOCAL, "SCARD " + busy)).isEqualTo("" + (local.size() + 2));
+        assertThat(scene.reply(at, LOCAL, "SMEMBERS " + other)).isEqualTo("g3");
+      }
+    });
   }
 
   /** The LOCAL write after the flush covers the version that the transaction has read before it. */
   @Test
   void transactionBringsNoFlushedValueBack() {
-    scenes(
-        scene -> {
-          for (int millis = 0; millis < 200; millis += 40) {
-            String source = scene.keyOf(scene.east);
-            String target = scene.keyOf(scene.otherEast);
-            scene.reply(scene.east, LOCAL, "SADD " + source + " flushed");
-            Exchange copy = scene.begin(scene.east, EACH, "COPY %s %s".formatted(source, target));
-            scene.simulation.runFor(Duration.ofMillis(millis));
-            Exchange flush = scene.begin(scene.east, EACH, "FLUSHALL");
-            while (!flush.hasEnded() || !copy.hasEnded()) {
-              scene.begin(scene.east, LOCAL, "SADD " + source + " later");
-              scene.simulation.runFor(Duration.ofMillis(10));
-            }
-            assertThat(flush.reply()).isEqualTo("OK");
-            assertThat(scene.reply(scene.east, EACH, "SMEMBERS " + target))
-                .doesNotContain("flushed");
-          }
-        });
+    scenes(scene -> {
+      for (int millis = 0; millis < 200; millis += 40) {
+        String source = scene.keyOf(scene.east);
+        String target = scene.keyOf(scene.otherEast);
+        scene.reply(scene.east, LOCAL, "SADD " + source + " flushed");
+        Exchange copy = scene.begin(scene.east, EACH, "COPY %s %s".formatted(source, target));
+        scene.simulation.runFor(Duration.ofMillis(millis));
+        Exchange flush = scene.begin(scene.east, EACH, "FLUSHALL");
+        while (!flush.hasEnded() || !copy.hasEnded()) {
+          scene.begin(scene.east, LOCAL, "SADD " + source + " later");
+          scene.simulation.runFor(Duration.ofMillis(10));
+        }
+        assertThat(flush.reply()).isEqualTo("OK");
+        assertThat(scene.reply(scene.east, EACH, "SMEMBERS " + target)).doesNotContain("flushed");
+      }
+    });
   }
 }

@@ -378,13 +378,12 @@ final class MovementSimulationTest {
                 "SET " + name + " " + "v".repeat(random.nextInt(4) == 0 ? 5 : 2000));
           }
           AtomicInteger bodyBytes = new AtomicInteger();
-          cluster.network.addTap(
-              (from, to, connectionClass, message) -> {
-                if (message instanceof RingMessages.FetchBodiesReply chunk
-                    && bodyBytes.getAndAdd(chunk.rows().length) == 0) {
-                  Workload.start(cluster, mixed(), Duration.ofSeconds(2));
-                }
-              });
+          cluster.network.addTap((from, to, connectionClass, message) -> {
+            if (message instanceof RingMessages.FetchBodiesReply chunk
+                && bodyBytes.getAndAdd(chunk.rows().length) == 0) {
+              Workload.start(cluster, mixed(), Duration.ofSeconds(2));
+            }
+          });
           SimMember fresh = cluster.add();
           fresh.start();
           simulation.runFor(Duration.ofMillis(random.nextInt(3000)));

@@ -137,13 +137,12 @@ final class OrderCheck {
 
   private void checkSees(Use use, Map<String, Integer> writes, int position) {
     use.seen()
-        .forEach(
-            (key, seen) ->
-                require(
-                    seen >= writes.getOrDefault(key, 0),
-                    use,
-                    "lacks write " + writes.get(key),
-                    position));
+        .forEach((key, seen) ->
+            require(
+                seen >= writes.getOrDefault(key, 0),
+                use,
+                "lacks write " + writes.get(key),
+                position));
   }
 
   /** A list must have each acknowledged push once, in order, and no refused one. */

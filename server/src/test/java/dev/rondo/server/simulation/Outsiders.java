@@ -162,13 +162,11 @@ final class Outsiders {
   void check() {
     Map<String, Traffic> histories = new LinkedHashMap<>(brought);
     brought.clear();
-    histories.forEach(
-        (key, traffic) -> {
-          cluster.simulation.runUntil(
-              "all are answered", Duration.ofSeconds(10), traffic::hasEnded);
-          traffic.ask("GET " + key);
-          traffic.checkIsAsOnOneServerThatFails();
-        });
+    histories.forEach((key, traffic) -> {
+      cluster.simulation.runUntil("all are answered", Duration.ofSeconds(10), traffic::hasEnded);
+      traffic.ask("GET " + key);
+      traffic.checkIsAsOnOneServerThatFails();
+    });
     for (SimMember node : cluster.present()) {
       Metadata metadata = node.frontEnd().metadata;
       assertThat(metadata.text(Namespace.SETTINGS, "maxmemory")).as("a foreign setting").isEmpty();

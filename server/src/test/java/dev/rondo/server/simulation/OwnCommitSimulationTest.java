@@ -54,65 +54,60 @@ final class OwnCommitSimulationTest {
             "DBSIZE=2",
             "KEYS <y=<y",
             "SCAN 0 MATCH <y COUNT 100000=0, <y")) {
-      afterEachWrite(
-          (s, write) -> {
-            String[] parts = check.replace("<y", write.y).split("=", 2);
-            Answer answer = s.await(s.begin(write.connect(), write.line + "; " + parts[0]));
-            assertThat(answer.text()).as("%s after %s", parts[0], write).isEqualTo(parts[1]);
-          });
+      afterEachWrite((s, write) -> {
+        String[] parts = check.replace("<y", write.y).split("=", 2);
+        Answer answer = s.await(s.begin(write.connect(), write.line + "; " + parts[0]));
+        assertThat(answer.text()).as("%s after %s", parts[0], write).isEqualTo(parts[1]);
+      });
     }
   }
 
   @Test
   void countOfAnotherConnectionOfTheNodeSeesTheEffects() {
-    afterEachWrite(
-        (s, write) -> {
-          CompletableFuture<Answer> count =
-              s.begin(write.at, write.line).thenCompose(ok -> s.begin(write.at, "DBSIZE"));
-          assertThat(s.await(count).text()).as("%s", write).isEqualTo("2");
-        });
+    afterEachWrite((s, write) -> {
+      CompletableFuture<Answer> count =
+          s.begin(write.at, write.line).thenCompose(ok -> s.begin(write.at, "DBSIZE"));
+      assertThat(s.await(count).text()).as("%s", write).isEqualTo("2");
+    });
   }
 
   @Test
   void flushAfterTheReplyLeavesNothing() {
-    afterEachWrite(
-        (s, write) -> {
-          s.await(s.begin(write.at, write.line).thenCompose(ok -> s.begin(s.b, "FLUSHDB")));
-          s.pass(200);
-          assertThat(s.cluster.members).allMatch(node -> s.reply(node, "DBSIZE").equals("0"));
-        });
+    afterEachWrite((s, write) -> {
+      s.await(s.begin(write.at, write.line).thenCompose(ok -> s.begin(s.b, "FLUSHDB")));
+      s.pass(200);
+      assertThat(s.cluster.members).allMatch(node -> s.reply(node, "DBSIZE").equals("0"));
+    });
   }
 
   /** A node sends invalidations when its own copy changes. */
   @Test
   void onlyAClientWithTrackingIsAnsweredAfterItsNodeHasTheEffects() {
     for (boolean tracks : List.of(false, true)) {
-      afterEachWrite(
-          (s, write) -> {
-            SimConnection client = write.connect();
-            if (tracks) {
-              client.track();
-            }
-            CompletableFuture<Boolean> hasEffect =
-                s.begin(client, write.line)
-                    .thenApply(ok -> write.at.applied(CommitScene.key(write.y)))
-                    .thenApply(row -> row != null && !row.isTombstone());
-            s.until("the reply", hasEffect::isDone);
-            if (tracks || write.at == s.a) {
-              assertThat(hasEffect.join()).as("%s", write).isEqualTo(tracks);
-            }
-          });
+      afterEachWrite((s, write) -> {
+        SimConnection client = write.connect();
+        if (tracks) {
+          client.track();
+        }
+        CompletableFuture<Boolean> hasEffect =
+            s.begin(client, write.line)
+                .thenApply(ok -> write.at.applied(CommitScene.key(write.y)))
+                .thenApply(row -> row != null && !row.isTombstone());
+        s.until("the reply", hasEffect::isDone);
+        if (tracks || write.at == s.a) {
+          assertThat(hasEffect.join()).as("%s", write).isEqualTo(tracks);
+        }
+      });
     }
   }
 
   @Test
   void blockingPopFindsTheOwnPush() {
-    afterEachWrite(
-        (s, write) -> {
-          String push = "MULTI; INCR %s; RPUSH %s job; EXEC".formatted(s.keyOf(s.a), write.y);
-          assertThat(s.await(s.begin(write.at, push + "; BLPOP " + write.y + " 0.001")).text())
-              .endsWith("job");
-        });
+    afterEachWrite((s, write) -> {
+      String push = "MULTI; INCR %s; RPUSH %s job; EXEC".formatted(s.keyOf(s.a), write.y);
+      assertThat(s.await(s.begin(write.at, push + "; BLPOP " + write.y + " 0.001")).text())
+          .endsWith("job");
+    });
   }
 
   /** The request that applies the effects is lost, and only the transaction record has them. */

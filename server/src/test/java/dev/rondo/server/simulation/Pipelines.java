@@ -184,9 +184,8 @@ final class Pipelines {
               .flatMap(use -> use.written().stream())
               .toList();
       READS.stream()
-          .filter(
-              read ->
-                  !keys.isEmpty() && read.kind == Kind.READ && keys.containsAll(keys(read, '<')))
+          .filter(read ->
+              !keys.isEmpty() && read.kind == Kind.READ && keys.containsAll(keys(read, '<')))
           .forEach(this::observe);
     }
 

@@ -37,14 +37,12 @@ final class PubSubSimulationTest {
       cluster = started;
       sender = cluster.member(0);
       receiver = cluster.member(1);
-      cluster.network.addTap(
-          (from, to, connectionClass, message) -> {
-            if (message instanceof ForwardBatch batch
-                && batch.commands().stream()
-                    .anyMatch(each -> Bytes.text(each).contains(UNWANTED))) {
-              bothered.add(to);
-            }
-          });
+      cluster.network.addTap((from, to, connectionClass, message) -> {
+        if (message instanceof ForwardBatch batch
+            && batch.commands().stream().anyMatch(each -> Bytes.text(each).contains(UNWANTED))) {
+          bothered.add(to);
+        }
+      });
     }
 
     void pass(long millis) {
@@ -114,89 +112,82 @@ final class PubSubSimulationTest {
 
   @Test
   void onlyNodesWithASubscriberGetMessages() {
-    onThreeNodes(
-        s -> {
-          s.awaitFilters();
-          assertThat(s.chatter(3000)).isEmpty();
+    onThreeNodes(s -> {
+      s.awaitFilters();
+      assertThat(s.chatter(3000)).isEmpty();
 
-          SimConnection client = s.receiver.connect(Witness.NONE, Level.Named.ONE);
-          client.send(List.of("SUBSCRIBE " + UNWANTED), confirmation -> {});
-          s.chatter(20);
-          client.pushed.clear();
-          assertThat(s.chatter(2000)).containsExactly(s.receiver.machine.address());
-          assertThat(client.pushed).hasSize(200);
+      SimConnection client = s.receiver.connect(Witness.NONE, Level.Named.ONE);
+      client.send(List.of("SUBSCRIBE " + UNWANTED), confirmation -> {});
+      s.chatter(20);
+      client.pushed.clear();
+      assertThat(s.chatter(2000)).containsExactly(s.receiver.machine.address());
+      assertThat(client.pushed).hasSize(200);
 
-          client.send(List.of("UNSUBSCRIBE"), confirmation -> {});
-          s.awaitFilters();
-        });
+      client.send(List.of("UNSUBSCRIBE"), confirmation -> {});
+      s.awaitFilters();
+    });
   }
 
   @Test
   void subscriptionTakesEffectWithinARoundTrip() {
-    onThreeNodes(
-        s -> {
-          Map<String, Runnable> cases =
-              new TreeMap<>(
-                  Map.of(
-                      "SUBSCRIBE news", () -> s.publish("news"),
-                      "PSUBSCRIBE sport*", () -> s.publish("sports"),
-                      "SUBSCRIBE __keyevent@0__:del", () -> s.raise("del")));
-          cases.forEach(
-              (subscription, send) -> {
-                s.awaitFilters();
-                long start = s.cluster.simulation.nowNanos();
-                s.assertReceives(subscription, send);
-                assertThat(Duration.ofNanos(s.cluster.simulation.nowNanos() - start))
-                    .isLessThan(Duration.ofMillis(100));
-                s.awaitFilters();
-                s.assertReceives(subscription, send);
-              });
-        });
+    onThreeNodes(s -> {
+      Map<String, Runnable> cases =
+          new TreeMap<>(
+              Map.of(
+                  "SUBSCRIBE news", () -> s.publish("news"),
+                  "PSUBSCRIBE sport*", () -> s.publish("sports"),
+                  "SUBSCRIBE __keyevent@0__:del", () -> s.raise("del")));
+      cases.forEach((subscription, send) -> {
+        s.awaitFilters();
+        long start = s.cluster.simulation.nowNanos();
+        s.assertReceives(subscription, send);
+        assertThat(Duration.ofNanos(s.cluster.simulation.nowNanos() - start))
+            .isLessThan(Duration.ofMillis(100));
+        s.awaitFilters();
+        s.assertReceives(subscription, send);
+      });
+    });
   }
 
   @Test
   void subscriptionOutlastsTheFilterOfAnUnreachableNode() {
-    onThreeNodes(
-        s -> {
-          s.sender.machine.setClockRate(0.9);
-          s.awaitFilters();
-          s.cluster.network.drop(
-              (from, to, message) ->
-                  message instanceof ForwardBatch && to.id().equals(s.sender.id()));
-          s.receiver
-              .connect(Witness.NONE, Level.Named.ONE)
-              .send(List.of("SUBSCRIBE news"), first -> {});
-          s.pass(10);
-          s.assertReceives("SUBSCRIBE news", () -> s.publish("news"));
-        });
+    onThreeNodes(s -> {
+      s.sender.machine.setClockRate(0.9);
+      s.awaitFilters();
+      s.cluster.network.drop(
+          (from, to, message) -> message instanceof ForwardBatch && to.id().equals(s.sender.id()));
+      s.receiver
+          .connect(Witness.NONE, Level.Named.ONE)
+          .send(List.of("SUBSCRIBE news"), first -> {});
+      s.pass(10);
+      s.assertReceives("SUBSCRIBE news", () -> s.publish("news"));
+    });
   }
 
   @Test
   void subscriptionOutlastsTheFiltersFromBeforeARestart() {
-    onThreeNodes(
-        s -> {
-          s.pass(1500);
-          s.chatter(50);
-          s.receiver.crash();
-          s.receiver.start();
-          s.assertReceives("SUBSCRIBE news", () -> s.publish("news"));
-        });
+    onThreeNodes(s -> {
+      s.pass(1500);
+      s.chatter(50);
+      s.receiver.crash();
+      s.receiver.start();
+      s.assertReceives("SUBSCRIBE news", () -> s.publish("news"));
+    });
   }
 
   /** Grants and revocations use different connections, so they overtake each other. */
   @Test
   void subscriptionRacesWithRenewals() {
-    onThreeNodes(
-        s -> {
-          s.cluster.network.setQuality(new LinkQuality(Duration.ZERO, Duration.ofMillis(40), 0, 0));
-          RandomGenerator random = s.cluster.simulation.newRandom();
-          for (int i = 0; i < 60; i++) {
-            String channel = "news" + i;
-            s.pass(500);
-            s.chatter(10 + random.nextInt(60));
-            s.assertReceives("SUBSCRIBE " + channel, () -> s.publish(channel));
-          }
-        });
+    onThreeNodes(s -> {
+      s.cluster.network.setQuality(new LinkQuality(Duration.ZERO, Duration.ofMillis(40), 0, 0));
+      RandomGenerator random = s.cluster.simulation.newRandom();
+      for (int i = 0; i < 60; i++) {
+        String channel = "news" + i;
+        s.pass(500);
+        s.chatter(10 + random.nextInt(60));
+        s.assertReceives("SUBSCRIBE " + channel, () -> s.publish(channel));
+      }
+    });
   }
 
   @Test

@@ -105,10 +105,9 @@ final class RandomFaults {
         KINDS.get(Math.floorMod(simulation.schedule().sweep(KINDS.size()) - 1, KINDS.size()));
     this.kinds =
         KINDS.stream()
-            .filter(
-                kind ->
-                    kind == focus
-                        || simulation.randomFor(kind.name()).nextInt(KINDS.size()) < OTHER_KINDS)
+            .filter(kind ->
+                kind == focus
+                    || simulation.randomFor(kind.name()).nextInt(KINDS.size()) < OTHER_KINDS)
             .toList();
     this.maxNodes = Math.max(5, cluster.present().size() + 1);
     this.payments = new PayingClients(cluster, 4, cluster.level);
@@ -293,18 +292,17 @@ final class RandomFaults {
   private void removeLost() {
     SimMember gone = lost;
     SimMember fresh = successor;
-    command(
-        asked -> {
-          Topology topology = asked.node().topology();
-          if (gone == null || !topology.contains(gone.id()) || topology.isGone(gone.id())) {
-            return;
-          }
-          if (fresh != null && topology.ring().contains(gone.id())) {
-            asked.node().admin().replace(gone.id(), fresh.id());
-          } else {
-            var unused = asked.node().admin().forget(gone.id());
-          }
-        });
+    command(asked -> {
+      Topology topology = asked.node().topology();
+      if (gone == null || !topology.contains(gone.id()) || topology.isGone(gone.id())) {
+        return;
+      }
+      if (fresh != null && topology.ring().contains(gone.id())) {
+        asked.node().admin().replace(gone.id(), fresh.id());
+      } else {
+        var unused = asked.node().admin().forget(gone.id());
+      }
+    });
   }
 
   private void setClock(SimMember node) {

@@ -70,20 +70,19 @@ final class RangeSimulationTest {
       old = written(StoredRow.ABSENT.entry(), 98, ITEMS);
       Entry present = written(old, 98, simulation.schedule().variant("needs a draft") ? 8 : 1);
       cluster.members.forEach(member -> member.alter(KEY, member == stale ? old : present));
-      cluster.network.addTap(
-          (from, to, connectionClass, message) -> {
-            if (message instanceof WriteMessages.Write
-                || message instanceof WriteMessages.Batch
-                || message instanceof ReadMessages.ReadReply
-                || message instanceof RepairMessages.RepairRow
-                || message instanceof RingMessages.FetchRowsReply
-                || message instanceof ReadMessages.ReadRanges
-                || message instanceof ReadMessages.RangesReply) {
-              int bytes = (int) MessageCodec.frame(message).tailBytes();
-              assertThat(bytes).as("%s", message).isLessThan(WHOLE_BYTES / 20);
-              sentBytes += bytes;
-            }
-          });
+      cluster.network.addTap((from, to, connectionClass, message) -> {
+        if (message instanceof WriteMessages.Write
+            || message instanceof WriteMessages.Batch
+            || message instanceof ReadMessages.ReadReply
+            || message instanceof RepairMessages.RepairRow
+            || message instanceof RingMessages.FetchRowsReply
+            || message instanceof ReadMessages.ReadRanges
+            || message instanceof ReadMessages.RangesReply) {
+          int bytes = (int) MessageCodec.frame(message).tailBytes();
+          assertThat(bytes).as("%s", message).isLessThan(WHOLE_BYTES / 20);
+          sentBytes += bytes;
+        }
+      });
     }
 
     Entry written(Entry before, long actor, int pushes) {
@@ -155,156 +154,144 @@ final class RangeSimulationTest {
 
   @Test
   void writeToAReplicaWithoutThePreviousVersion() {
-    scenes(
-        scene -> {
-          scene.run(scene.coordinator, Kind.RPUSH, Level.Named.ALL);
-          assertThat(SimCluster.same(scene.stale.committed(KEY), scene.present())).isTrue();
-          scene.assertOnlyDifferencesWereSent();
-        });
+    scenes(scene -> {
+      scene.run(scene.coordinator, Kind.RPUSH, Level.Named.ALL);
+      assertThat(SimCluster.same(scene.stale.committed(KEY), scene.present())).isTrue();
+      scene.assertOnlyDifferencesWereSent();
+    });
   }
 
   @Test
   void hint() {
-    scenes(
-        scene -> {
-          scene.stale.crash();
-          scene.cluster.simulation.runFor(Duration.ofSeconds(3));
-          scene.run(scene.coordinator, Kind.RPUSH, Level.Named.QUORUM);
-          scene.stale.start();
-          scene.awaitEverywhere(scene.present());
-          scene.assertOnlyDifferencesWereSent();
-        });
+    scenes(scene -> {
+      scene.stale.crash();
+      scene.cluster.simulation.runFor(Duration.ofSeconds(3));
+      scene.run(scene.coordinator, Kind.RPUSH, Level.Named.QUORUM);
+      scene.stale.start();
+      scene.awaitEverywhere(scene.present());
+      scene.assertOnlyDifferencesWereSent();
+    });
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void readRepair(boolean readerIsStale) {
-    scenes(
-        scene -> {
-          Entry expected = scene.present();
-          scene.run(readerIsStale ? scene.stale : scene.coordinator, Kind.LRANGE, Level.Named.ALL);
-          assertThat(scene.cluster.copies(KEY)).allMatch(copy -> SimCluster.same(copy, expected));
-          scene.assertOnlyDifferencesWereSent();
-        });
+    scenes(scene -> {
+      Entry expected = scene.present();
+      scene.run(readerIsStale ? scene.stale : scene.coordinator, Kind.LRANGE, Level.Named.ALL);
+      assertThat(scene.cluster.copies(KEY)).allMatch(copy -> SimCluster.same(copy, expected));
+      scene.assertOnlyDifferencesWereSent();
+    });
   }
 
   @Test
   void antiEntropyOfConcurrentCopies() {
-    scenes(
-        scene -> {
-          Entry concurrent = scene.written(scene.old, 99, 1);
-          scene.stale.alter(KEY, concurrent);
-          Entry expected = scene.present().merge(concurrent);
-          scene.cluster.members.forEach(member -> member.node().repair().begin());
-          scene.awaitEverywhere(expected);
-          scene.assertOnlyDifferencesWereSent();
-        });
+    scenes(scene -> {
+      Entry concurrent = scene.written(scene.old, 99, 1);
+      scene.stale.alter(KEY, concurrent);
+      Entry expected = scene.present().merge(concurrent);
+      scene.cluster.members.forEach(member -> member.node().repair().begin());
+      scene.awaitEverywhere(expected);
+      scene.assertOnlyDifferencesWereSent();
+    });
   }
 
   @Test
   void pausedAntiEntropyDoesNotDelayAWrite() {
-    scenes(
-        scene -> {
-          scene.cluster.members.forEach(member -> member.node().repair().begin());
-          scene.cluster.simulation.runUntil(
-              "ranges are compared", Duration.ofSeconds(60), () -> scene.sentBytes > 200);
-          scene.repairBytesPerSecond = 0;
-          scene.run(scene.coordinator, Kind.RPUSH, Level.Named.ALL);
-        });
+    scenes(scene -> {
+      scene.cluster.members.forEach(member -> member.node().repair().begin());
+      scene.cluster.simulation.runUntil(
+          "ranges are compared", Duration.ofSeconds(60), () -> scene.sentBytes > 200);
+      scene.repairBytesPerSecond = 0;
+      scene.run(scene.coordinator, Kind.RPUSH, Level.Named.ALL);
+    });
   }
 
   @Test
   void transactionToAReplicaWithoutThePreviousVersion() {
-    scenes(
-        scene -> {
-          Key other = new Key(0, SimCommand.bytes("{queue}other"));
-          List<String> pushes = List.of("MULTI", "RPUSH queue v", "RPUSH {queue}other v", "EXEC");
-          assertThat(scene.cluster.ask(scene.coordinator, Level.Named.ALL, pushes).text())
-              .endsWith(", 1");
-          scene.cluster.simulation.runFor(Duration.ofMillis(100));
-          assertThat(SimCluster.same(scene.stale.committed(KEY), scene.present())).isTrue();
-          assertThat(scene.cluster.copies(other)).doesNotContainNull();
-          scene.assertOnlyDifferencesWereSent();
-        });
+    scenes(scene -> {
+      Key other = new Key(0, SimCommand.bytes("{queue}other"));
+      List<String> pushes = List.of("MULTI", "RPUSH queue v", "RPUSH {queue}other v", "EXEC");
+      assertThat(scene.cluster.ask(scene.coordinator, Level.Named.ALL, pushes).text())
+          .endsWith(", 1");
+      scene.cluster.simulation.runFor(Duration.ofMillis(100));
+      assertThat(SimCluster.same(scene.stale.committed(KEY), scene.present())).isTrue();
+      assertThat(scene.cluster.copies(other)).doesNotContainNull();
+      scene.assertOnlyDifferencesWereSent();
+    });
   }
 
   @Test
   void commandOverTwoSlotsDoesNotCopyTheCollection() {
-    scenes(
-        scene -> {
-          List<Key> keys = List.of(KEY, new Key(0, SimCommand.bytes("other")));
-          Update<Boolean> delete = Update.ofVersion((current, now) -> Change.delete(true));
-          scene.sentBytes = 0;
+    scenes(scene -> {
+      List<Key> keys = List.of(KEY, new Key(0, SimCommand.bytes("other")));
+      Update<Boolean> delete = Update.ofVersion((current, now) -> Change.delete(true));
+      scene.sentBytes = 0;
 
-          boolean isLoaded =
-              scene.transact(keys, view -> Objects.requireNonNull(view.read(KEY)).isLoaded());
-          boolean isDeleted =
-              scene.transact(
-                  keys, view -> view.peek(keys.get(1)) == null && view.update(KEY, delete));
+      boolean isLoaded =
+          scene.transact(keys, view -> Objects.requireNonNull(view.read(KEY)).isLoaded());
+      boolean isDeleted =
+          scene.transact(keys, view -> view.peek(keys.get(1)) == null && view.update(KEY, delete));
 
-          assertThat(isLoaded && isDeleted).isTrue();
-          assertThat(scene.sentBytes).isLessThan(WHOLE_BYTES);
-          assertThat(scene.cluster.copies(KEY)).allMatch(Entry::isTombstone);
-        });
+      assertThat(isLoaded && isDeleted).isTrue();
+      assertThat(scene.sentBytes).isLessThan(WHOLE_BYTES);
+      assertThat(scene.cluster.copies(KEY)).allMatch(Entry::isTombstone);
+    });
   }
 
   @Test
   void damagedRowIsFetchedOnceFromTwoReplicas() {
-    scenes(
-        scene -> {
-          Entry expected = scene.present();
-          scene.coordinator.damage(KEY);
-          scene.cluster.simulation.runFor(Duration.ofSeconds(5));
-          assertThat(SimCluster.same(scene.present(), expected)).isTrue();
-          assertThat(scene.sentBytes).isLessThan(WHOLE_BYTES * 3 / 2);
-        });
+    scenes(scene -> {
+      Entry expected = scene.present();
+      scene.coordinator.damage(KEY);
+      scene.cluster.simulation.runFor(Duration.ofSeconds(5));
+      assertThat(SimCluster.same(scene.present(), expected)).isTrue();
+      assertThat(scene.sentBytes).isLessThan(WHOLE_BYTES * 3 / 2);
+    });
   }
 
   @Test
   void slotTransferSurvivesACrashInTheMiddle() {
-    scenes(
-        scene -> {
-          scene.cluster.lose(scene.stale);
-          SimMember fresh = scene.cluster.add();
-          fresh.start();
-          scene.cluster.replace(scene.coordinator, scene.stale, fresh);
-          scene.cluster.simulation.runUntil(
-              "half is sent", Duration.ofSeconds(60), () -> scene.sentBytes > WHOLE_BYTES / 2);
-          assertThat(fresh.applied(KEY)).isNull();
-          fresh.crash();
-          fresh.start();
-          scene.awaitEverywhere(scene.present());
-        });
+    scenes(scene -> {
+      scene.cluster.lose(scene.stale);
+      SimMember fresh = scene.cluster.add();
+      fresh.start();
+      scene.cluster.replace(scene.coordinator, scene.stale, fresh);
+      scene.cluster.simulation.runUntil(
+          "half is sent", Duration.ofSeconds(60), () -> scene.sentBytes > WHOLE_BYTES / 2);
+      assertThat(fresh.applied(KEY)).isNull();
+      fresh.crash();
+      fresh.start();
+      scene.awaitEverywhere(scene.present());
+    });
   }
 
   @Test
   void busyCoordinatorMergesALargeConcurrentCopy() {
-    scenes(
-        scene -> {
-          Entry concurrent = scene.written(scene.old, 99, 30);
-          scene.stale.alter(KEY, concurrent);
-          Workload.start(
-              scene.cluster,
-              List.of(
-                  new Workload(
-                      List.of(Kind.RPUSH, Kind.LPOP), List.of("queue"), Duration.ofMillis(2))),
-              Duration.ofSeconds(60));
-          scene.cluster.simulation.runFor(Duration.ofMillis(50));
-          scene
-              .stale
-              .node()
-              .keyspace()
-              .read(
-                  KEY,
-                  false,
-                  new Consistency(Level.Named.ALL, Level.Named.ALL),
-                  Completions.of(entry -> {}, tooSlow -> {}));
-          scene.cluster.simulation.runUntil(
-              "the coordinator has it",
-              Duration.ofSeconds(10),
-              () -> scene.present().version().covers(concurrent.version()));
-          scene.cluster.history.checkNoWriterWorksOnLess();
-        });
+    scenes(scene -> {
+      Entry concurrent = scene.written(scene.old, 99, 30);
+      scene.stale.alter(KEY, concurrent);
+      Workload.start(
+          scene.cluster,
+          List.of(
+              new Workload(List.of(Kind.RPUSH, Kind.LPOP), List.of("queue"), Duration.ofMillis(2))),
+          Duration.ofSeconds(60));
+      scene.cluster.simulation.runFor(Duration.ofMillis(50));
+      scene
+          .stale
+          .node()
+          .keyspace()
+          .read(
+              KEY,
+              false,
+              new Consistency(Level.Named.ALL, Level.Named.ALL),
+              Completions.of(entry -> {}, tooSlow -> {}));
+      scene.cluster.simulation.runUntil(
+          "the coordinator has it",
+          Duration.ofSeconds(10),
+          () -> scene.present().version().covers(concurrent.version()));
+      scene.cluster.history.checkNoWriterWorksOnLess();
+    });
   }
 
   @Test

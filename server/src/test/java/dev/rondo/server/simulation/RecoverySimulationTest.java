@@ -130,12 +130,10 @@ final class RecoverySimulationTest {
           cluster.members.forEach(SimMember::losePower);
           List<String> surviving =
               keys.stream()
-                  .filter(
-                      key ->
-                          cluster.members.stream()
-                              .anyMatch(
-                                  node ->
-                                      node.committed(new Key(0, SimCommand.bytes(key))) != null))
+                  .filter(key ->
+                      cluster.members.stream()
+                          .anyMatch(
+                              node -> node.committed(new Key(0, SimCommand.bytes(key))) != null))
                   .toList();
           cluster.members.forEach(SimMember::start);
           cluster.awaitService(Duration.ofSeconds(12));

@@ -90,13 +90,11 @@ final class RegionCatchUpSimulationTest {
           RenewedSessions sessions = new RenewedSessions(cluster, "east");
           simulation.runFor(Duration.ofSeconds(11)); // the number of live nodes is steady
           AtomicLong reportedDrops = new AtomicLong();
-          cluster.network.addTap(
-              (from, to, connection, message) -> {
-                if (message instanceof RegionMessages.Report report
-                    && report.ofRegion().hasDropped()) {
-                  reportedDrops.incrementAndGet();
-                }
-              });
+          cluster.network.addTap((from, to, connection, message) -> {
+            if (message instanceof RegionMessages.Report report && report.ofRegion().hasDropped()) {
+              reportedDrops.incrementAndGet();
+            }
+          });
 
           isolate(cluster, "west");
           IntStream.range(0, 20).forEach(user -> sessions.startRenewals());
@@ -129,16 +127,15 @@ final class RegionCatchUpSimulationTest {
           List<SimNode> east = cluster.in("east").stream().map(node -> node.machine).toList();
           AtomicLong rowBytes = new AtomicLong();
           AtomicLong rowsWhileDown = new AtomicLong();
-          cluster.network.addTap(
-              (from, to, connection, message) -> {
-                if (message instanceof ReadMessages.ReadReply && east.contains(from)) {
-                  rowBytes.addAndGet(MessageCodec.frame(message).tailBytes());
-                  // The first rows cross before all nodes have heard from each other again.
-                  if (rowBytes.get() > BODIES_BYTES / 20 && isAnyDown(cluster)) {
-                    rowsWhileDown.incrementAndGet();
-                  }
-                }
-              });
+          cluster.network.addTap((from, to, connection, message) -> {
+            if (message instanceof ReadMessages.ReadReply && east.contains(from)) {
+              rowBytes.addAndGet(MessageCodec.frame(message).tailBytes());
+              // The first rows cross before all nodes have heard from each other again.
+              if (rowBytes.get() > BODIES_BYTES / 20 && isAnyDown(cluster)) {
+                rowsWhileDown.incrementAndGet();
+              }
+            }
+          });
 
           awaitLag(cluster, cluster.present(), 30);
 

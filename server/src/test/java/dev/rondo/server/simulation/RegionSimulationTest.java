@@ -138,9 +138,8 @@ final class RegionSimulationTest {
           for (SimMember holder : cluster.running()) {
             cluster
                 .presentIn(away)
-                .forEach(
-                    node ->
-                        holder.hints.giveUp(node.node().state().self().actor(), Long.MAX_VALUE));
+                .forEach(node ->
+                    holder.hints.giveUp(node.node().state().self().actor(), Long.MAX_VALUE));
           }
           cluster.network.heal();
           simulation.runFor(Duration.ofSeconds(3));
@@ -263,10 +262,8 @@ final class RegionSimulationTest {
             Duration.ofMillis(50),
             () ->
                 cluster.presentIn(region).stream()
-                    .allMatch(
-                        each ->
-                            serves(each)
-                                && each.node().members().self().state() == MemberState.UP));
+                    .allMatch(each ->
+                        serves(each) && each.node().members().self().state() == MemberState.UP));
         simulation.runFor(Duration.ofSeconds(1));
         for (SimMember each : cluster.presentIn(region)) {
           assertThat(
@@ -303,15 +300,14 @@ final class RegionSimulationTest {
       sharedKeys.checkRegionsAgree();
       simulation.runFor(Duration.ofSeconds(2));
 
-      traffics.forEach(
-          (mix, traffic) -> {
-            for (String read : mix.reads()) {
-              String atHome = traffic.ask(read);
-              simulation.runFor(oneWay.multipliedBy(4)); // for its write-back
-              assertThat(onlookers.get(mix).ask(read)).as(read).isEqualTo(atHome);
-            }
-            traffic.checkIsAsOnOneServerThatFails();
-          });
+      traffics.forEach((mix, traffic) -> {
+        for (String read : mix.reads()) {
+          String atHome = traffic.ask(read);
+          simulation.runFor(oneWay.multipliedBy(4)); // for its write-back
+          assertThat(onlookers.get(mix).ask(read)).as(read).isEqualTo(atHome);
+        }
+        traffic.checkIsAsOnOneServerThatFails();
+      });
       global.forEach(
           (key, level) -> assertThat(askAny(level, "GET " + key).text()).as(key).isEqualTo("v"));
     }

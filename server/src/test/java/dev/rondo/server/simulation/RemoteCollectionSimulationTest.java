@@ -44,57 +44,50 @@ final class RemoteCollectionSimulationTest {
 
   @Test
   void bytesForAPushDoNotGrowWithTheCollection() {
-    scenes(
-        s -> {
-          AtomicLong sent = new AtomicLong();
-          s.cluster.network.addTap(
-              (from, to, connectionClass, message) -> {
-                if (connectionClass != ConnectionClass.GOSSIP) {
-                  sent.addAndGet(MessageCodec.frame(message).tailBytes());
-                }
-              });
-          String y = s.keyOf(s.b);
-          fill(s, "RPUSH " + y + "short", 2000, RemoteCollectionSimulationTest::item);
-          fill(
-              s,
-              "RPUSH " + y + "long",
-              Effort.of(8000, 20_000),
-              RemoteCollectionSimulationTest::item);
-          fill(s, "ZADD " + y + "scores", 10_000, i -> i + " " + item(i));
-          long few = bytesFor(s, sent, "LPUSH " + y + "short new");
-          assertThat(few).isBetween(1L, 20_000L);
-          assertThat(bytesFor(s, sent, "LPUSH " + y + "long new")).isLessThan(2 * few);
-          assertThat(bytesFor(s, sent, "ZADD " + y + "scores 7000 " + item(7000) + "x"))
-              .isLessThan(50_000L);
-        });
+    scenes(s -> {
+      AtomicLong sent = new AtomicLong();
+      s.cluster.network.addTap((from, to, connectionClass, message) -> {
+        if (connectionClass != ConnectionClass.GOSSIP) {
+          sent.addAndGet(MessageCodec.frame(message).tailBytes());
+        }
+      });
+      String y = s.keyOf(s.b);
+      fill(s, "RPUSH " + y + "short", 2000, RemoteCollectionSimulationTest::item);
+      fill(s, "RPUSH " + y + "long", Effort.of(8000, 20_000), RemoteCollectionSimulationTest::item);
+      fill(s, "ZADD " + y + "scores", 10_000, i -> i + " " + item(i));
+      long few = bytesFor(s, sent, "LPUSH " + y + "short new");
+      assertThat(few).isBetween(1L, 20_000L);
+      assertThat(bytesFor(s, sent, "LPUSH " + y + "long new")).isLessThan(2 * few);
+      assertThat(bytesFor(s, sent, "ZADD " + y + "scores 7000 " + item(7000) + "x"))
+          .isLessThan(50_000L);
+    });
   }
 
   /** The list changes, and then its leaseholder restarts, while the executor fetches its pages. */
   @Test
   void workSeesOneVersionOfATreeOnAnotherNode() {
-    scenes(
-        s -> {
-          String x = s.keyOf(s.a);
-          String y = s.keyOf(s.b);
-          fill(s, "RPUSH " + y, 3000, RemoteCollectionSimulationTest::item);
-          String items =
-              IntStream.range(0, 3000)
-                  .mapToObj(RemoteCollectionSimulationTest::item)
-                  .collect(Collectors.joining(", "));
-          String readAll = "MULTI; GET %s; LRANGE %s 0 -1; EXEC".formatted(x, y);
-          CompletableFuture<Answer> read = s.begin(s.a, readAll);
-          s.pass(3 * HOP_MILLIS);
-          s.reply(s.b, "MULTI; LSET %s 1000 new; LSET %<s 2000 new; EXEC", y);
-          String changed = items.replace(item(1000), "new").replace(item(2000), "new");
-          assertThat(s.await(read).text()).isIn("(nil), " + items, "(nil), " + changed);
+    scenes(s -> {
+      String x = s.keyOf(s.a);
+      String y = s.keyOf(s.b);
+      fill(s, "RPUSH " + y, 3000, RemoteCollectionSimulationTest::item);
+      String items =
+          IntStream.range(0, 3000)
+              .mapToObj(RemoteCollectionSimulationTest::item)
+              .collect(Collectors.joining(", "));
+      String readAll = "MULTI; GET %s; LRANGE %s 0 -1; EXEC".formatted(x, y);
+      CompletableFuture<Answer> read = s.begin(s.a, readAll);
+      s.pass(3 * HOP_MILLIS);
+      s.reply(s.b, "MULTI; LSET %s 1000 new; LSET %<s 2000 new; EXEC", y);
+      String changed = items.replace(item(1000), "new").replace(item(2000), "new");
+      assertThat(s.await(read).text()).isIn("(nil), " + items, "(nil), " + changed);
 
-          CompletableFuture<Answer> removed =
-              s.begin(s.a, "MULTI; INCR %s; LREM %s 0 new; EXEC".formatted(x, y));
-          s.pass(3 * HOP_MILLIS);
-          s.b.crash();
-          s.b.start();
-          assertThat(s.await(removed).text()).isEqualTo("1, 2");
-          assertThat(s.reply(s.a, readAll)).isEqualTo("1, " + changed.replace("new, ", ""));
-        });
+      CompletableFuture<Answer> removed =
+          s.begin(s.a, "MULTI; INCR %s; LREM %s 0 new; EXEC".formatted(x, y));
+      s.pass(3 * HOP_MILLIS);
+      s.b.crash();
+      s.b.start();
+      assertThat(s.await(removed).text()).isEqualTo("1, 2");
+      assertThat(s.reply(s.a, readAll)).isEqualTo("1, " + changed.replace("new, ", ""));
+    });
   }
 }

@@ -108,12 +108,11 @@ final class RepairSimulationTest {
     List<Key> live = new ArrayList<>();
     member
         .rows()
-        .forEach(
-            (key, entry) -> {
-              if (!entry.isTombstone()) {
-                live.add(key);
-              }
-            });
+        .forEach((key, entry) -> {
+          if (!entry.isTombstone()) {
+            live.add(key);
+          }
+        });
     return live;
   }
 

@@ -48,14 +48,13 @@ final class RequestCostSimulationTest {
           SimCluster cluster =
               SimCluster.of(simulation, nodes).sloppy(false).fixedShares().formed();
           AtomicInteger sent = new AtomicInteger();
-          cluster.network.addTap(
-              (from, to, connectionClass, message) -> {
-                if (message instanceof ForwardMessages.ForwardBatch
-                    || message instanceof ReadMessages.Read
-                    || message instanceof WriteMessages.Batch) {
-                  sent.incrementAndGet();
-                }
-              });
+          cluster.network.addTap((from, to, connectionClass, message) -> {
+            if (message instanceof ForwardMessages.ForwardBatch
+                || message instanceof ReadMessages.Read
+                || message instanceof WriteMessages.Batch) {
+              sent.incrementAndGet();
+            }
+          });
           double forwarded = 1 - 1.0 / nodes;
 
           assertThat(messages(cluster, Kind.SET, sent))

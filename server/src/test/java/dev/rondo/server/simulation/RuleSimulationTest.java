@@ -271,9 +271,8 @@ final class RuleSimulationTest {
         s -> {
           s.reply(s.a, "RPUSH K first");
           s.pass(100);
-          s.network.drop(
-              (from, to, message) ->
-                  from == s.b.machine && message instanceof LeaseMessages.ForLeases);
+          s.network.drop((from, to, message) ->
+              from == s.b.machine && message instanceof LeaseMessages.ForLeases);
           s.failOnA("RPUSH K a");
           s.pass(1500);
 

@@ -209,22 +209,19 @@ final class ScenarioRunner {
   /** Printing changes nothing in the run. Messages are shown only for a script that plays alone. */
   private void trace(Transcript transcript) {
     traced = transcript;
-    cluster.history.observe(
-        (node, key, row) -> {
-          if (transcript.hasKey(SimCommand.text(key.bytes()))) {
-            print("    %c stores %s: %s".formatted(injector.letterOf(node), key, row));
-          }
-        });
+    cluster.history.observe((node, key, row) -> {
+      if (transcript.hasKey(SimCommand.text(key.bytes()))) {
+        print("    %c stores %s: %s".formatted(injector.letterOf(node), key, row));
+      }
+    });
     if (Integer.getInteger(SCRIPT) != null) {
-      cluster.network.addTap(
-          (from, address, connectionClass, message) -> {
-            if (connectionClass != ConnectionClass.GOSSIP && !isRepairing) {
-              print(
-                  "        %c sends to %c: %.200s"
-                      .formatted(
-                          injector.letterOf(from.id()), injector.letterOf(address), message));
-            }
-          });
+      cluster.network.addTap((from, address, connectionClass, message) -> {
+        if (connectionClass != ConnectionClass.GOSSIP && !isRepairing) {
+          print(
+              "        %c sends to %c: %.200s"
+                  .formatted(injector.letterOf(from.id()), injector.letterOf(address), message));
+        }
+      });
     }
   }
 

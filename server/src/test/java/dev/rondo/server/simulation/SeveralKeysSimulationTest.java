@@ -50,11 +50,10 @@ final class SeveralKeysSimulationTest {
 
     void check(Consumer<Traffic> check) {
       cluster.healAndFinishPlans();
-      traffics.forEach(
-          (mix, traffic) -> {
-            mix.reads().forEach(traffic::ask);
-            check.accept(traffic);
-          });
+      traffics.forEach((mix, traffic) -> {
+        mix.reads().forEach(traffic::ask);
+        check.accept(traffic);
+      });
     }
 
     void checkUnderFaults(Runnable meanwhile) {

@@ -96,14 +96,13 @@ final class SharedCommitSimulationTest {
           List<String> tags = List.of(s.keyOf(s.a), s.keyOf(s.a), s.keyOf(s.a));
           List<Traffic> all =
               tags.stream()
-                  .map(
-                      tag ->
-                          new Traffic(s.cluster)
-                              .start(
-                                  6,
-                                  List.of(increment(tag)),
-                                  Duration.ofMillis(40),
-                                  CommitScene.FAILOVERS))
+                  .map(tag ->
+                      new Traffic(s.cluster)
+                          .start(
+                              6,
+                              List.of(increment(tag)),
+                              Duration.ofMillis(40),
+                              CommitScene.FAILOVERS))
                   .toList();
           s.failOverTwice();
           for (int i = 0; i < tags.size(); i++) {

@@ -155,10 +155,9 @@ final class SharedCounters {
               .map(number -> (number >> shift) & ((1 << DIGIT_BITS) - 1))
               .sum();
       assertThat(counts)
-          .as(
-              () ->
-                  "the counts of %s%nin the total %s of %s, after %s%nand %s"
-                      .formatted(increment, total, region, counter.takes, counter.increments))
+          .as(() ->
+              "the counts of %s%nin the total %s of %s, after %s%nand %s"
+                  .formatted(increment, total, region, counter.takes, counter.increments))
           .isBetween(increment.isDone() && areAllKnown ? 1L : 0L, increment.isRefused() ? 0L : 1L);
     }
   }

@@ -493,10 +493,8 @@ final class SimCluster {
         limit,
         () ->
             present().stream()
-                .allMatch(
-                    member ->
-                        present().stream()
-                            .allMatch(other -> member.node().hintsFor(other.id()) == 0)));
+                .allMatch(member ->
+                    present().stream().allMatch(other -> member.node().hintsFor(other.id()) == 0)));
   }
 
   /** Lets anti-entropy compare all slots now, and waits for its end. */
@@ -550,11 +548,10 @@ final class SimCluster {
     }
     Ring ring = newest.ring();
     return present().stream()
-        .allMatch(
-            member ->
-                ring.contains(member.id())
-                    ? isAt(member, ring) && isUp(member)
-                    : member.node().members().self().hasLeft());
+        .allMatch(member ->
+            ring.contains(member.id())
+                ? isAt(member, ring) && isUp(member)
+                : member.node().members().self().hasLeft());
   }
 
   private static boolean isAt(SimMember member, Ring expected) {
@@ -630,12 +627,10 @@ final class SimCluster {
   String keyOf(SimMember member, String name) {
     return IntStream.range(0, 1000)
         .mapToObj(i -> "{" + name + i + "}")
-        .filter(
-            key ->
-                member
-                    .id()
-                    .equals(
-                        member.node().state().writeCoordinator(Slots.of(SimCommand.bytes(key)))))
+        .filter(key ->
+            member
+                .id()
+                .equals(member.node().state().writeCoordinator(Slots.of(SimCommand.bytes(key)))))
         .findFirst()
         .orElseThrow();
   }

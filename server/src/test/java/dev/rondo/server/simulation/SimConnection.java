@@ -121,13 +121,12 @@ final class SimConnection implements ClientConnection {
       return;
     }
     member.isBusy(this);
-    execute(
-        () -> {
-          order.startQueued((command, isOldest) -> true);
-          if (!isDispatching) {
-            dispatchUnsent();
-          }
-        });
+    execute(() -> {
+      order.startQueued((command, isOldest) -> true);
+      if (!isDispatching) {
+        dispatchUnsent();
+      }
+    });
   }
 
   private void dispatchUnsent() {

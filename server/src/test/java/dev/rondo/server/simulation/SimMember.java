@@ -308,78 +308,74 @@ final class SimMember implements Inbox {
   }
 
   void start() {
-    machine.start(
-        self -> {
-          ClusterClock time = new ClusterClock(self.wallClock(), self.nanoClock());
-          SimThreads threads =
-              new SimThreads(self.scheduler(), self.nanoClock(), simulation.newRandom());
-          DiskStore real = disk.open(time, threads);
-          real.flushedRows().retainFor(undoMillis);
-          // as if there were always clients; the budget's own thread shows their delay
-          real.budget().follow(List.of(), self.nanoClock());
-          real.budget().saturation().follow(List.of(busyHalfOfTheTime(self.nanoClock())));
-          probe = new StoreProbe(real, threads);
-          WatchedStore opened =
-              new WatchedStore(probe, disk, simulation, self.scheduler(), slowPercent, watcher());
-          hints = opened.hints();
-          iterations = new SimIterations(self, opened, random);
-          Replica replica =
-              new Replica(opened, time, new HybridClock(time), Deletions.KEEP_TOMBSTONE);
-          replica.encoding().rangeLimits(RANGES);
-          replica
-              .generations()
-              .finalDeletionOf(key -> SimCommand.text(key.bytes()).startsWith(FINAL_DELETION));
-          replica
-              .generations()
-              .sumCountersOf(key -> SimCommand.text(key.bytes()).contains(COUNTER));
-          clock = time;
-          hybridClock = replica.hybridClock();
-          store = opened;
-          node =
-              new Node(
-                  settings.get(),
-                  member(),
-                  seeds,
-                  replica,
-                  (command, timeoutMillis, lateMillis, fence, done) ->
-                      frontEnd().run(command, timeoutMillis, lateMillis, fence, done),
-                  new World(
-                      transport(self.transport(), opened),
-                      iterations,
-                      self.scheduler(),
-                      self.nanoClock(),
-                      time,
-                      simulation.newRandom(),
-                      opened,
-                      opened.hints(),
-                      disk.ring,
-                      disk.taken,
-                      disk.leftovers,
-                      disk.rollbackCounters,
-                      disk.merge,
-                      disk.clock,
-                      disk.flush,
-                      disk.flushRings,
-                      Runnable::run,
-                      List.of()));
-          frontEnd =
-              new SimFrontEnd(
-                  node,
-                  replica,
-                  self,
-                  disk.metadata,
+    machine.start(self -> {
+      ClusterClock time = new ClusterClock(self.wallClock(), self.nanoClock());
+      SimThreads threads =
+          new SimThreads(self.scheduler(), self.nanoClock(), simulation.newRandom());
+      DiskStore real = disk.open(time, threads);
+      real.flushedRows().retainFor(undoMillis);
+      // as if there were always clients; the budget's own thread shows their delay
+      real.budget().follow(List.of(), self.nanoClock());
+      real.budget().saturation().follow(List.of(busyHalfOfTheTime(self.nanoClock())));
+      probe = new StoreProbe(real, threads);
+      WatchedStore opened =
+          new WatchedStore(probe, disk, simulation, self.scheduler(), slowPercent, watcher());
+      hints = opened.hints();
+      iterations = new SimIterations(self, opened, random);
+      Replica replica = new Replica(opened, time, new HybridClock(time), Deletions.KEEP_TOMBSTONE);
+      replica.encoding().rangeLimits(RANGES);
+      replica
+          .generations()
+          .finalDeletionOf(key -> SimCommand.text(key.bytes()).startsWith(FINAL_DELETION));
+      replica.generations().sumCountersOf(key -> SimCommand.text(key.bytes()).contains(COUNTER));
+      clock = time;
+      hybridClock = replica.hybridClock();
+      store = opened;
+      node =
+          new Node(
+              settings.get(),
+              member(),
+              seeds,
+              replica,
+              (command, timeoutMillis, lateMillis, fence, done) ->
+                  frontEnd().run(command, timeoutMillis, lateMillis, fence, done),
+              new World(
+                  transport(self.transport(), opened),
+                  iterations,
+                  self.scheduler(),
+                  self.nanoClock(),
                   time,
-                  witnesses,
-                  () -> !isMemoryScarce || random.nextBoolean(),
-                  () -> slowCommandPercent > 0 && random.nextInt(100) < slowCommandPercent);
-          node.start();
-          if (sharesMetadata) {
-            frontEnd.shareMetadata();
-          }
-          afterStart.accept(this, replica);
-          beginExpiry(real, time);
-          return this;
-        });
+                  simulation.newRandom(),
+                  opened,
+                  opened.hints(),
+                  disk.ring,
+                  disk.taken,
+                  disk.leftovers,
+                  disk.rollbackCounters,
+                  disk.merge,
+                  disk.clock,
+                  disk.flush,
+                  disk.flushRings,
+                  Runnable::run,
+                  List.of()));
+      frontEnd =
+          new SimFrontEnd(
+              node,
+              replica,
+              self,
+              disk.metadata,
+              time,
+              witnesses,
+              () -> !isMemoryScarce || random.nextBoolean(),
+              () -> slowCommandPercent > 0 && random.nextInt(100) < slowCommandPercent);
+      node.start();
+      if (sharesMetadata) {
+        frontEnd.shareMetadata();
+      }
+      afterStart.accept(this, replica);
+      beginExpiry(real, time);
+      return this;
+    });
   }
 
   /** Runs the directory as a single node for a moment, which stores some strings. */
@@ -552,11 +548,10 @@ final class SimMember implements Inbox {
   /** Begins a graceful shutdown, at whose end the process exits. */
   void shutDown() {
     node()
-        .handOver(
-            () -> {
-              node().stop();
-              var unused = machine.scheduler().schedule(1, this::crash);
-            });
+        .handOver(() -> {
+          node().stop();
+          var unused = machine.scheduler().schedule(1, this::crash);
+        });
   }
 
   /** From now on commits that the node waits for never end. */

@@ -178,16 +178,15 @@ final class SimScripts implements TransactionRunner {
           awaited
               .exceptionally(cause -> null)
               .thenRun(() -> run(view))
-              .exceptionally(
-                  bug -> {
-                    var unusedTimer =
-                        scheduler.schedule(
-                            0,
-                            () -> {
-                              throw new AssertionError(bug);
-                            });
-                    return null;
-                  });
+              .exceptionally(bug -> {
+                var unusedTimer =
+                    scheduler.schedule(
+                        0,
+                        () -> {
+                          throw new AssertionError(bug);
+                        });
+                return null;
+              });
     }
 
     /** A member that has reached its end does not run again when a later one has waited. */

@@ -67,12 +67,11 @@ final class SimulateMain {
   }
 
   private static List<Scenario> scenarios() {
-    return Seeds.collect(
-        () -> {
-          if (runTests(false).getTotalFailureCount() > 0) {
-            System.exit(1);
-          }
-        });
+    return Seeds.collect(() -> {
+      if (runTests(false).getTotalFailureCount() > 0) {
+        System.exit(1);
+      }
+    });
   }
 
   private static TestExecutionSummary runTests(boolean inParallel) {

@@ -36,20 +36,18 @@ final class SingleNodeRun {
     if (wasFlushed) {
       new StoreProbe(opened, threads).flush(replica.nextHybridTime());
     }
-    strings.forEach(
-        (key, value) ->
-            replica
-                .keyspace()
-                .update(
-                    new Key(0, SimCommand.bytes(key)),
-                    Consistency.ONE,
-                    (current, now) ->
-                        Change.putString(true, SimCommand.bytes(value), Entry.NO_EXPIRY),
-                    Completions.of(
-                        stored -> {},
-                        cause -> {
-                          throw new AssertionError(cause);
-                        })));
+    strings.forEach((key, value) ->
+        replica
+            .keyspace()
+            .update(
+                new Key(0, SimCommand.bytes(key)),
+                Consistency.ONE,
+                (current, now) -> Change.putString(true, SimCommand.bytes(value), Entry.NO_EXPIRY),
+                Completions.of(
+                    stored -> {},
+                    cause -> {
+                      throw new AssertionError(cause);
+                    })));
     aside.runFor(Duration.ofMillis(100));
     opened.transactExclusively(rows -> true, Completions.always(() -> {})); // commits
     Metadata metadata =

@@ -36,12 +36,11 @@ final class SlowBatchSimulationTest {
   private static Set<Integer> committedValues(CommitScene s, SimMember at) {
     String key = s.keyOf(s.b);
     Set<Integer> values = new TreeSet<>();
-    s.cluster.history.observe(
-        (node, written, row) -> {
-          if (node.equals(s.c.id()) && written.equals(CommitScene.key(key)) && !row.isTombstone()) {
-            values.add(Integer.valueOf(SimCommand.text(row.stringValue())));
-          }
-        });
+    s.cluster.history.observe((node, written, row) -> {
+      if (node.equals(s.c.id()) && written.equals(CommitScene.key(key)) && !row.isTombstone()) {
+        values.add(Integer.valueOf(SimCommand.text(row.stringValue())));
+      }
+    });
     var answers = pipeline(s, at, Collections.nCopies(MEMBERS, TRANSFER.formatted(key)));
     for (int i = 0; i < MEMBERS; i++) {
       assertThat(s.await(answers.get(i)).text()).isEqualTo((2 * i + 1) + ", " + (2 * i + 2));
@@ -52,15 +51,14 @@ final class SlowBatchSimulationTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void slowTransactionsCommitOneByOneAndQuickOnesTogether(boolean isForwarded) {
-    scenes(
-        s -> {
-          SimMember entry = isForwarded ? s.a : s.b;
-          s.delay(s.a, s.b, 70); // the network's time does not count
-          assertThat(committedValues(s, entry)).containsExactly(2, 2 * MEMBERS);
+    scenes(s -> {
+      SimMember entry = isForwarded ? s.a : s.b;
+      s.delay(s.a, s.b, 70); // the network's time does not count
+      assertThat(committedValues(s, entry)).containsExactly(2, 2 * MEMBERS);
 
-          s.b.slowCommandPercent = 100;
-          assertThat(committedValues(s, entry)).containsExactly(2, 4, 6, 8, 10, 12, 14, 16);
-        });
+      s.b.slowCommandPercent = 100;
+      assertThat(committedValues(s, entry)).containsExactly(2, 4, 6, 8, 10, 12, 14, 16);
+    });
   }
 
   @Test
@@ -74,12 +72,11 @@ final class SlowBatchSimulationTest {
           cluster.awaitService(Duration.ofSeconds(40));
           simulation.runFor(Duration.ofSeconds(10)); // until all are in the ring
           Set<Integer> kinds = new TreeSet<>();
-          cluster.network.addTap(
-              (from, to, connectionClass, message) -> {
-                if (message instanceof ForwardMessages.ForwardBatch batch) {
-                  batch.commands().forEach(request -> kinds.add((int) request[1]));
-                }
-              });
+          cluster.network.addTap((from, to, connectionClass, message) -> {
+            if (message instanceof ForwardMessages.ForwardBatch batch) {
+              batch.commands().forEach(request -> kinds.add((int) request[1]));
+            }
+          });
           String increment = "INCR " + cluster.keyOf(cluster.member(1), "k");
 
           List<String> lines = Collections.nCopies(MEMBERS, increment);
@@ -92,28 +89,27 @@ final class SlowBatchSimulationTest {
   /** The first attempt has run whole. The rest of a retry would run again without a guard. */
   @Test
   void retriedBatchUndoesNoWriteOfAnotherClient() {
-    scenes(
-        s -> {
-          String tag = s.keyOf(s.b);
-          String last = tag + (MEMBERS - 1);
-          s.delay(s.b, s.a, 150);
-          var answers =
-              pipeline(
-                  s,
-                  s.a,
-                  IntStream.range(0, MEMBERS)
-                      .mapToObj(i -> "MSET %1$s%2$d 1 %1$sx%2$d 1".formatted(tag, i))
-                      .toList());
-          s.untilIntent(last);
-          assertThat(s.reply(s.b, "GETSET %s other", last)).isEqualTo("1");
-          assertThat(answers.get(MEMBERS - 1)).isNotDone();
+    scenes(s -> {
+      String tag = s.keyOf(s.b);
+      String last = tag + (MEMBERS - 1);
+      s.delay(s.b, s.a, 150);
+      var answers =
+          pipeline(
+              s,
+              s.a,
+              IntStream.range(0, MEMBERS)
+                  .mapToObj(i -> "MSET %1$s%2$d 1 %1$sx%2$d 1".formatted(tag, i))
+                  .toList());
+      s.untilIntent(last);
+      assertThat(s.reply(s.b, "GETSET %s other", last)).isEqualTo("1");
+      assertThat(answers.get(MEMBERS - 1)).isNotDone();
 
-          s.cluster.members.forEach(node -> node.slowCommandPercent = 100);
-          s.cluster.network.breakConnections(s.a.machine, s.b.machine);
-          s.evenLinks(1);
-          answers.forEach(s::await);
+      s.cluster.members.forEach(node -> node.slowCommandPercent = 100);
+      s.cluster.network.breakConnections(s.a.machine, s.b.machine);
+      s.evenLinks(1);
+      answers.forEach(s::await);
 
-          assertThat(s.reply(s.b, "GET %s", last)).isEqualTo("other");
-        });
+      assertThat(s.reply(s.b, "GET %s", last)).isEqualTo("other");
+    });
   }
 }

@@ -39,40 +39,38 @@ final class SnapshotReadSimulationTest {
 
   @Test
   void readerOfSeveralKeysShowsNoWriteWithoutAMajority() {
-    scenes(
-        s -> {
-          String x = s.keyOf(s.a);
-          String y = s.keyOf(s.a);
-          s.reply(s.a, "MSET %s 1 %s 1", x, y);
-          s.pass(100);
-          s.cutOff(s.a);
-          var write = s.begin(s.a, "SET " + x + " 2");
-          s.until("the write", () -> write.isDone() || isValue(s.a.applied(key(x)), "2"));
-          s.pass(20); // so that the row is older than the read
+    scenes(s -> {
+      String x = s.keyOf(s.a);
+      String y = s.keyOf(s.a);
+      s.reply(s.a, "MSET %s 1 %s 1", x, y);
+      s.pass(100);
+      s.cutOff(s.a);
+      var write = s.begin(s.a, "SET " + x + " 2");
+      s.until("the write", () -> write.isDone() || isValue(s.a.applied(key(x)), "2"));
+      s.pass(20); // so that the row is older than the read
 
-          assertThat(s.await(s.begin(s.a, "MGET " + x + " " + y)).isDone()).isFalse();
-        });
+      assertThat(s.await(s.begin(s.a, "MGET " + x + " " + y)).isDone()).isFalse();
+    });
   }
 
   @Test
   void readerOfSeveralKeysWritesBackARowOfAnEarlierTerm() {
-    scenes(
-        s -> {
-          String x = s.keyOf(s.a);
-          String y = s.keyOf(s.a);
-          s.reply(s.a, "MSET %s 1 %s 1", x, y);
-          s.pass(100);
-          s.cutOff(s.a);
-          var write = s.begin(s.a, "SET " + x + " 2");
-          s.until("the write", () -> write.isDone() || isValue(s.a.applied(key(x)), "2"));
-          s.pass(3000);
-          assertThat(s.reply(s.b, "MGET %s %s", x, y)).isEqualTo("1, 1");
+    scenes(s -> {
+      String x = s.keyOf(s.a);
+      String y = s.keyOf(s.a);
+      s.reply(s.a, "MSET %s 1 %s 1", x, y);
+      s.pass(100);
+      s.cutOff(s.a);
+      var write = s.begin(s.a, "SET " + x + " 2");
+      s.until("the write", () -> write.isDone() || isValue(s.a.applied(key(x)), "2"));
+      s.pass(3000);
+      assertThat(s.reply(s.b, "MGET %s %s", x, y)).isEqualTo("1, 1");
 
-          s.endFaults();
-          s.cluster.repair();
+      s.endFaults();
+      s.cluster.repair();
 
-          assertThat(s.reply(s.b, "MGET %s %s", x, y)).isEqualTo("1, 1");
-        });
+      assertThat(s.reply(s.b, "MGET %s %s", x, y)).isEqualTo("1, 1");
+    });
   }
 
   private static boolean isValue(Entry row, String value) {

@@ -40,10 +40,8 @@ record StoreProbe(DiskStore store, SimThreads threads) {
   /** All rows, without their contents; empty while the scan would wait for a commit. */
   Optional<NavigableMap<Key, Entry>> rows() {
     CompletableFuture<ScanChunk> chunk = new CompletableFuture<>();
-    threads.atOnce(
-        () ->
-            store.scanSlots(
-                0, Slots.COUNT - 1, ScanChunk.END, Integer.MAX_VALUE, completing(chunk)));
+    threads.atOnce(() ->
+        store.scanSlots(0, Slots.COUNT - 1, ScanChunk.END, Integer.MAX_VALUE, completing(chunk)));
     if (!chunk.isDone()) {
       return Optional.empty();
     }
@@ -54,13 +52,12 @@ record StoreProbe(DiskStore store, SimThreads threads) {
 
   /** Replaces a row by any other, or removes it. */
   void alter(Key key, @Nullable Entry entry) {
-    change(
-        rows -> {
-          rows.mutate(key, stored -> Mutation.Outcome.purge(true));
-          if (entry != null) {
-            rows.mutate(key, stored -> Mutation.Outcome.put(true, entry));
-          }
-        });
+    change(rows -> {
+      rows.mutate(key, stored -> Mutation.Outcome.purge(true));
+      if (entry != null) {
+        rows.mutate(key, stored -> Mutation.Outcome.put(true, entry));
+      }
+    });
   }
 
   /** Deletes everything up to an event permanently. */
@@ -70,22 +67,20 @@ record StoreProbe(DiskStore store, SimThreads threads) {
 
   private void change(Consumer<StoreTransaction.Rows> work) {
     var unused =
-        transact(
-            rows -> {
-              work.accept(rows);
-              return true;
-            });
+        transact(rows -> {
+          work.accept(rows);
+          return true;
+        });
     threads.catchUp(); // with the commit
   }
 
   /** The result is taken before the commit, which may end later. */
   private <T> T transact(StoreTransaction<T> work) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    threads.atOnce(
-        () ->
-            store.transactExclusively(
-                rows -> result.complete(work.run(rows)),
-                Completions.of(ended -> {}, result::obtrudeException)));
+    threads.atOnce(() ->
+        store.transactExclusively(
+            rows -> result.complete(work.run(rows)),
+            Completions.of(ended -> {}, result::obtrudeException)));
     if (!result.isDone()) {
       throw new IllegalStateException("the store has not answered at once");
     }

@@ -113,32 +113,31 @@ final class UndoSimulationTest {
 
   @Test
   void transactionsInFlightAtAFlushAreRestoredWhole() {
-    play(
-        scene -> {
-          scene.cluster.network.setQuality(
-              new LinkQuality(Duration.ofMillis(1), Duration.ofMillis(4), 0, 0));
-          List<Renamer> renamers =
-              IntStream.range(0, 9).mapToObj(i -> new Renamer("s" + i + ":")).toList();
-          renamers.forEach(each -> scene.run("SET " + each.prefix + "0 ada PXAT 4102444800123"));
-          for (int i = 0; i < renamers.size(); i++) {
-            renamers.get(i).next(scene, scene.cluster.member(i % 3));
-          }
-          scene.pass(100);
+    play(scene -> {
+      scene.cluster.network.setQuality(
+          new LinkQuality(Duration.ofMillis(1), Duration.ofMillis(4), 0, 0));
+      List<Renamer> renamers =
+          IntStream.range(0, 9).mapToObj(i -> new Renamer("s" + i + ":")).toList();
+      renamers.forEach(each -> scene.run("SET " + each.prefix + "0 ada PXAT 4102444800123"));
+      for (int i = 0; i < renamers.size(); i++) {
+        renamers.get(i).next(scene, scene.cluster.member(i % 3));
+      }
+      scene.pass(100);
 
-          scene.run("FLUSHALL");
-          scene.simulation.runUntil(
-              "all see the flush", LIMIT, () -> renamers.stream().allMatch(each -> each.isDone));
-          scene.c.crash();
-          scene.undo();
+      scene.run("FLUSHALL");
+      scene.simulation.runUntil(
+          "all see the flush", LIMIT, () -> renamers.stream().allMatch(each -> each.isDone));
+      scene.c.crash();
+      scene.undo();
 
-          for (Renamer each : renamers) {
-            for (int i = 0; i <= each.renames + 1; i++) {
-              assertThat(scene.run("PEXPIRETIME " + each.prefix + i))
-                  .as("%s%d after %d renames", each.prefix, i, each.renames)
-                  .isEqualTo(i == each.renames ? "4102444800123" : "-2");
-            }
-          }
-        });
+      for (Renamer each : renamers) {
+        for (int i = 0; i <= each.renames + 1; i++) {
+          assertThat(scene.run("PEXPIRETIME " + each.prefix + i))
+              .as("%s%d after %d renames", each.prefix, i, each.renames)
+              .isEqualTo(i == each.renames ? "4102444800123" : "-2");
+        }
+      }
+    });
   }
 
   @Test
@@ -178,61 +177,59 @@ final class UndoSimulationTest {
 
   @Test
   void aStaleCoordinatorRestoresNoLogoutAndNoOldValue() {
-    play(
-        scene -> {
-          String out = scene.cluster.keyOf(scene.c, "out");
-          String changed = scene.cluster.keyOf(scene.c, "changed");
-          String added = scene.cluster.keyOf(scene.c, "added");
-          scene.run("SET " + out + " ada", "SET " + changed + " old");
-          List<Key> keys = List.of(CommitScene.key(out), CommitScene.key(changed));
-          var stale = keys.stream().map(scene.c::applied).toList();
-          scene.run("DEL " + out, "SET " + changed + " new", "SET " + added + " new");
-          scene.pass(300);
-          for (int i = 0; i < keys.size(); i++) {
-            scene.c.alter(keys.get(i), stale.get(i));
-          }
-          scene.c.alter(CommitScene.key(added), null);
+    play(scene -> {
+      String out = scene.cluster.keyOf(scene.c, "out");
+      String changed = scene.cluster.keyOf(scene.c, "changed");
+      String added = scene.cluster.keyOf(scene.c, "added");
+      scene.run("SET " + out + " ada", "SET " + changed + " old");
+      List<Key> keys = List.of(CommitScene.key(out), CommitScene.key(changed));
+      var stale = keys.stream().map(scene.c::applied).toList();
+      scene.run("DEL " + out, "SET " + changed + " new", "SET " + added + " new");
+      scene.pass(300);
+      for (int i = 0; i < keys.size(); i++) {
+        scene.c.alter(keys.get(i), stale.get(i));
+      }
+      scene.c.alter(CommitScene.key(added), null);
 
-          scene.run("FLUSHALL");
-          scene.undo();
+      scene.run("FLUSHALL");
+      scene.undo();
 
-          assertThat(scene.run("GET " + out)).isEqualTo(Answer.NIL);
-          assertThat(scene.run("GET " + changed)).isEqualTo("new");
-          assertThat(scene.run("GET " + added)).isEqualTo("new");
-        });
+      assertThat(scene.run("GET " + out)).isEqualTo(Answer.NIL);
+      assertThat(scene.run("GET " + changed)).isEqualTo("new");
+      assertThat(scene.run("GET " + added)).isEqualTo("new");
+    });
   }
 
   @Test
   void laterDeletionsOutlastPurgingRestartsAndAnInterruptedUndo() {
-    play(
-        scene -> {
-          for (String name : List.of("kept", "out", "both", "touched", "trimmed", "multi")) {
-            scene.run("HSET " + name + " user ada seen 1");
-          }
-          scene.run("SET expired old", "FLUSHALL", "FLUSHALL");
-          assertThat(scene.run("DEL out")).isEqualTo("0");
-          assertThat(scene.run("DEL both absent")).isEqualTo("0");
-          scene.run("HSET touched seen 2", "HDEL trimmed user", "SET expired new PX 100");
-          scene.cluster.ask(
-              scene.b,
-              Level.Named.QUORUM,
-              List.of("MULTI", "HSET multi new 3", "HDEL multi seen", "SET other 1", "EXEC"));
-          scene.pass(3L * FaultInjector.SETTLE_AGE_MILLIS);
-          scene.cluster.repair();
-          scene.pass(1000);
-          scene.client().undo(scene.client().latest(false), Slots.COUNT / 2);
-          scene.cluster.members.forEach(SimMember::crash);
-          scene.cluster.heal();
-          scene.b.crash();
+    play(scene -> {
+      for (String name : List.of("kept", "out", "both", "touched", "trimmed", "multi")) {
+        scene.run("HSET " + name + " user ada seen 1");
+      }
+      scene.run("SET expired old", "FLUSHALL", "FLUSHALL");
+      assertThat(scene.run("DEL out")).isEqualTo("0");
+      assertThat(scene.run("DEL both absent")).isEqualTo("0");
+      scene.run("HSET touched seen 2", "HDEL trimmed user", "SET expired new PX 100");
+      scene.cluster.ask(
+          scene.b,
+          Level.Named.QUORUM,
+          List.of("MULTI", "HSET multi new 3", "HDEL multi seen", "SET other 1", "EXEC"));
+      scene.pass(3L * FaultInjector.SETTLE_AGE_MILLIS);
+      scene.cluster.repair();
+      scene.pass(1000);
+      scene.client().undo(scene.client().latest(false), Slots.COUNT / 2);
+      scene.cluster.members.forEach(SimMember::crash);
+      scene.cluster.heal();
+      scene.b.crash();
 
-          scene.undo();
+      scene.undo();
 
-          assertThat(scene.run("EXISTS out both expired")).isEqualTo("0");
-          assertThat(scene.run("HMGET kept user seen")).isEqualTo("ada, 1");
-          assertThat(scene.run("HMGET touched user seen")).isEqualTo("ada, 2");
-          assertThat(scene.run("HMGET trimmed user seen")).isEqualTo("(nil), 1");
-          assertThat(scene.run("HMGET multi user seen new")).isEqualTo("ada, (nil), 3");
-        });
+      assertThat(scene.run("EXISTS out both expired")).isEqualTo("0");
+      assertThat(scene.run("HMGET kept user seen")).isEqualTo("ada, 1");
+      assertThat(scene.run("HMGET touched user seen")).isEqualTo("ada, 2");
+      assertThat(scene.run("HMGET trimmed user seen")).isEqualTo("(nil), 1");
+      assertThat(scene.run("HMGET multi user seen new")).isEqualTo("ada, (nil), 3");
+    });
   }
 
   @Test
@@ -310,63 +307,56 @@ final class UndoSimulationTest {
             "HDEL # b new",
             "PEXPIREAT # 4102444800123",
             "DEL #");
-    play(
-        scene -> {
-          RandomGenerator random = scene.simulation.newRandom();
-          List<List<String>> cases =
-              Stream.generate(
-                      () ->
-                          random
-                              .ints(2 + random.nextInt(5), 0, commands.size())
-                              .mapToObj(commands::get)
-                              .toList())
-                  .limit(60)
-                  .toList();
-          for (int i = 0; i < cases.size(); i++) {
-            scene.run("HSET plain" + i + " a 1 b 1 c 1", "HSET multi" + i + " a 1 b 1 c 1");
-          }
-          scene.run("FLUSHALL");
-          for (int i = 0; i < cases.size(); i++) {
-            List<String> lines = new ArrayList<>();
-            for (String command : cases.get(i)) {
-              scene.run(command.replace("#", "plain" + i));
-              lines.add(command.replace("#", "multi" + i));
-            }
-            lines.add(random.nextInt(lines.size()), "MULTI");
-            lines.addAll(List.of("SET other 1", "EXEC"));
-            assertThat(scene.cluster.ask(scene.b, Level.Named.QUORUM, lines).isDone()).isTrue();
-          }
+    play(scene -> {
+      RandomGenerator random = scene.simulation.newRandom();
+      List<List<String>> cases =
+          Stream.generate(() ->
+                  random
+                      .ints(2 + random.nextInt(5), 0, commands.size())
+                      .mapToObj(commands::get)
+                      .toList())
+              .limit(60)
+              .toList();
+      for (int i = 0; i < cases.size(); i++) {
+        scene.run("HSET plain" + i + " a 1 b 1 c 1", "HSET multi" + i + " a 1 b 1 c 1");
+      }
+      scene.run("FLUSHALL");
+      for (int i = 0; i < cases.size(); i++) {
+        List<String> lines = new ArrayList<>();
+        for (String command : cases.get(i)) {
+          scene.run(command.replace("#", "plain" + i));
+          lines.add(command.replace("#", "multi" + i));
+        }
+        lines.add(random.nextInt(lines.size()), "MULTI");
+        lines.addAll(List.of("SET other 1", "EXEC"));
+        assertThat(scene.cluster.ask(scene.b, Level.Named.QUORUM, lines).isDone()).isTrue();
+      }
 
-          scene.undo();
+      scene.undo();
 
-          for (int i = 0; i < cases.size(); i++) {
-            for (String read : List.of("HMGET # a b c new", "PEXPIRETIME #")) {
-              assertThat(scene.run(read.replace("#", "multi" + i)))
-                  .as("%s", cases.get(i))
-                  .isEqualTo(scene.run(read.replace("#", "plain" + i)));
-            }
-          }
-        });
+      for (int i = 0; i < cases.size(); i++) {
+        for (String read : List.of("HMGET # a b c new", "PEXPIRETIME #")) {
+          assertThat(scene.run(read.replace("#", "multi" + i)))
+              .as("%s", cases.get(i))
+              .isEqualTo(scene.run(read.replace("#", "plain" + i)));
+        }
+      }
+    });
   }
 
   @Test
   void transactionAddsToAnEmptiedHashThatHadATtl() {
-    play(
-        scene -> {
-          scene.run(
-              "HSET cart old 1",
-              "FLUSHALL",
-              "HSET cart gone 1",
-              "EXPIRE cart 3600",
-              "HDEL cart gone");
-          List<String> lines =
-              List.of("MULTI", "HSET cart new 2", "SET a 1", "SET b 1", "SET c 1", "EXEC");
-          assertThat(scene.cluster.ask(scene.b, Level.Named.QUORUM, lines).isDone()).isTrue();
+    play(scene -> {
+      scene.run(
+          "HSET cart old 1", "FLUSHALL", "HSET cart gone 1", "EXPIRE cart 3600", "HDEL cart gone");
+      List<String> lines =
+          List.of("MULTI", "HSET cart new 2", "SET a 1", "SET b 1", "SET c 1", "EXEC");
+      assertThat(scene.cluster.ask(scene.b, Level.Named.QUORUM, lines).isDone()).isTrue();
 
-          scene.undo();
+      scene.undo();
 
-          assertThat(scene.run("HMGET cart old gone new")).isEqualTo("1, (nil), 2");
-        });
+      assertThat(scene.run("HMGET cart old gone new")).isEqualTo("1, (nil), 2");
+    });
   }
 
   @Test
@@ -413,16 +403,15 @@ final class UndoSimulationTest {
 
   @Test
   void aFlushDuringAnUndoEndsIt() {
-    play(
-        scene -> {
-          scene.run("SET session ada", "FLUSHALL");
-          UndoScope scope = scene.client().latest(false);
-          scene.run("DEL session", "FLUSHALL");
+    play(scene -> {
+      scene.run("SET session ada", "FLUSHALL");
+      UndoScope scope = scene.client().latest(false);
+      scene.run("DEL session", "FLUSHALL");
 
-          assertThatThrownBy(() -> scene.client().undo(scope, Slots.COUNT - 1))
-              .hasMessageContaining("flushed again");
-          scene.undo();
-          assertThat(scene.run("GET session")).isEqualTo(Answer.NIL);
-        });
+      assertThatThrownBy(() -> scene.client().undo(scope, Slots.COUNT - 1))
+          .hasMessageContaining("flushed again");
+      scene.undo();
+      assertThat(scene.run("GET session")).isEqualTo(Answer.NIL);
+    });
   }
 }

@@ -104,15 +104,14 @@ final class UpgradeSimulationTest {
                   .build();
           SimMember last = cluster.in("west").get(0);
           last.protocolVersion = ClusterVersion.PREVIOUS;
-          cluster.network.addTap(
-              (from, to, connection, message) -> {
-                if (to.equals(last.machine.address())
-                    && last.protocolVersion == ClusterVersion.PREVIOUS) {
-                  assertThat(MessageCodec.frame(message).head()[1])
-                      .as("the type of %s", message)
-                      .isLessThanOrEqualTo(LAST_TYPE_OF_PREVIOUS);
-                }
-              });
+          cluster.network.addTap((from, to, connection, message) -> {
+            if (to.equals(last.machine.address())
+                && last.protocolVersion == ClusterVersion.PREVIOUS) {
+              assertThat(MessageCodec.frame(message).head()[1])
+                  .as("the type of %s", message)
+                  .isLessThanOrEqualTo(LAST_TYPE_OF_PREVIOUS);
+            }
+          });
           cluster.members.forEach(SimMember::start);
           cluster.awaitService(LIMIT);
           simulation.runFor(A_WHILE);

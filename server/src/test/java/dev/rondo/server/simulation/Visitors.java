@@ -70,12 +70,11 @@ final class Visitors {
       sessions.add(session);
     }
     all.addAll(sessions);
-    cluster.history.observe(
-        (node, key, row) -> {
-          if (row.isTombstone()) {
-            deletedNanos.putIfAbsent(key, cluster.simulation.nowNanos());
-          }
-        });
+    cluster.history.observe((node, key, row) -> {
+      if (row.isTombstone()) {
+        deletedNanos.putIfAbsent(key, cluster.simulation.nowNanos());
+      }
+    });
     cluster.simulation.always("no replica is read before it is filled", this::areNewRingsFilled);
   }
 
@@ -193,10 +192,9 @@ final class Visitors {
       Key key = CommitScene.key(session.keys.get(0));
       List<SimMember> parts =
           nodes.stream()
-              .filter(
-                  node ->
-                      !node.node().state().isRecovering()
-                          && node.node().state().replicas(key.slot()).contains(node.id()))
+              .filter(node ->
+                  !node.node().state().isRecovering()
+                      && node.node().state().replicas(key.slot()).contains(node.id()))
               .toList();
       if (!wasFlushed
           && !mayBePurged(key)

@@ -111,11 +111,10 @@ final class WatchedStore implements Store {
             done.failure(cause);
           }
         };
-    sometime(
-        () -> {
-          real.mutate(key, new Watched<>(key, mutation), loud(confirming));
-          attempted.clear(); // unless it has completed, a thread tries again
-        });
+    sometime(() -> {
+      real.mutate(key, new Watched<>(key, mutation), loud(confirming));
+      attempted.clear(); // unless it has completed, a thread tries again
+    });
   }
 
   @Override

@@ -54,16 +54,14 @@ final class WriteBackSimulationTest {
           SimCluster cluster = beforeSwitch(simulation);
           long lastEpoch = topologyOf(cluster).epoch() + 2;
           AtomicLong beforeNanos = new AtomicLong(simulation.nowNanos());
-          cluster.network.drop(
-              (from, to, message) -> {
-                if (cluster.members.stream()
-                    .allMatch(at -> at.node().state().epoch() < lastEpoch)) {
-                  beforeNanos.set(simulation.nowNanos());
-                  return false;
-                }
-                return simulation.nowNanos() - beforeNanos.get() < 200_000_000
-                    && !REQUEST_MESSAGES.contains(message.getClass().getEnclosingClass());
-              });
+          cluster.network.drop((from, to, message) -> {
+            if (cluster.members.stream().allMatch(at -> at.node().state().epoch() < lastEpoch)) {
+              beforeNanos.set(simulation.nowNanos());
+              return false;
+            }
+            return simulation.nowNanos() - beforeNanos.get() < 200_000_000
+                && !REQUEST_MESSAGES.contains(message.getClass().getEnclosingClass());
+          });
           assertThat(peakUnderLoad(cluster)).isPositive();
           assertThat(topologyOf(cluster).epoch()).isEqualTo(lastEpoch);
         });

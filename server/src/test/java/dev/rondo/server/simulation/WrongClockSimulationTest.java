@@ -86,20 +86,19 @@ final class WrongClockSimulationTest {
    */
   @Test
   void nodeThatWasAClusterOfItsOwnDoesNotPassOnItsTime() {
-    play(
-        s -> {
-          SimMember empty = s.cluster.wipe(s.c);
-          empty.machine.jumpWallClock(DAY);
-          s.cluster.network.isolate(List.of(empty.machine));
-          empty.start();
-          s.pass(13_000);
+    play(s -> {
+      SimMember empty = s.cluster.wipe(s.c);
+      empty.machine.jumpWallClock(DAY);
+      s.cluster.network.isolate(List.of(empty.machine));
+      empty.start();
+      s.pass(13_000);
 
-          s.cluster.network.heal();
-          s.pass(5000);
+      s.cluster.network.heal();
+      s.pass(5000);
 
-          assertThat(empty.timeMillis() - s.a.timeMillis()).isBetween(-500L, 500L);
-          s.keys.forEach(key -> s.expect(s.a, "GET " + key, "ada"));
-        });
+      assertThat(empty.timeMillis() - s.a.timeMillis()).isBetween(-500L, 500L);
+      s.keys.forEach(key -> s.expect(s.a, "GET " + key, "ada"));
+    });
   }
 
   private static Duration error(Scene scene) {
@@ -108,122 +107,115 @@ final class WrongClockSimulationTest {
 
   @Test
   void nodeThatStartsAloneSpreadsNoWrongTime() {
-    play(
-        scene -> {
-          scene.c.crash();
-          scene.c.machine.jumpWallClock(error(scene));
-          scene.cluster.network.isolate(List.of(scene.c.machine));
-          scene.c.start();
-          scene.pass(3000);
-          scene.cluster.network.heal();
-          scene.awaitService();
+    play(scene -> {
+      scene.c.crash();
+      scene.c.machine.jumpWallClock(error(scene));
+      scene.cluster.network.isolate(List.of(scene.c.machine));
+      scene.c.start();
+      scene.pass(3000);
+      scene.cluster.network.heal();
+      scene.awaitService();
 
-          assertThat(scene.leadMillis(scene.a)).isLessThan(60_000);
-          scene.c.crash();
-          scene.c.machine.jumpWallClock(error(scene).negated());
-          scene.c.start();
-          scene.awaitService();
-          scene.keys.forEach(key -> scene.expect(scene.c, "GET " + key, "ada"));
-          scene.checkFailover();
-        });
+      assertThat(scene.leadMillis(scene.a)).isLessThan(60_000);
+      scene.c.crash();
+      scene.c.machine.jumpWallClock(error(scene).negated());
+      scene.c.start();
+      scene.awaitService();
+      scene.keys.forEach(key -> scene.expect(scene.c, "GET " + key, "ada"));
+      scene.checkFailover();
+    });
   }
 
   @Test
   void failoverWorksAfterAllClocksJumpedAndReturned() {
-    play(
-        scene -> {
-          scene.jumpAll(error(scene));
-          scene.keys.forEach(key -> scene.expect(scene.b, "SET " + key + " eve", "OK"));
-          scene.jumpAll(error(scene).negated());
+    play(scene -> {
+      scene.jumpAll(error(scene));
+      scene.keys.forEach(key -> scene.expect(scene.b, "SET " + key + " eve", "OK"));
+      scene.jumpAll(error(scene).negated());
 
-          scene.checkFailover();
-        });
+      scene.checkFailover();
+    });
   }
 
   @Test
   void tombstonesArePurgedWhileHybridTimeIsAhead() {
-    play(
-        scene -> {
-          scene.jumpAll(DAY);
-          scene.jumpAll(DAY.negated());
-          scene.expect(scene.a, "SET gone 1", "OK");
-          scene.expect(scene.a, "DEL gone", "1");
+    play(scene -> {
+      scene.jumpAll(DAY);
+      scene.jumpAll(DAY.negated());
+      scene.expect(scene.a, "SET gone 1", "OK");
+      scene.expect(scene.a, "DEL gone", "1");
 
-          scene.pass(2 * SETTLE_AGE_MILLIS);
-          scene.cluster.repair();
-          scene.pass(1000);
+      scene.pass(2 * SETTLE_AGE_MILLIS);
+      scene.cluster.repair();
+      scene.pass(1000);
 
-          assertThat(scene.cluster.copies(new Key(0, SimCommand.bytes("gone"))))
-              .containsOnlyNulls();
-        });
+      assertThat(scene.cluster.copies(new Key(0, SimCommand.bytes("gone")))).containsOnlyNulls();
+    });
   }
 
   /** Otherwise a stale row would pass for one of the new term, and no majority would be read. */
   @Test
   void termsAfterARestartOfAllExceedTheOldBallots() {
-    play(
-        scene -> {
-          String key = scene.keys.get(0);
-          scene.jumpAll(DAY);
-          boolean returnsInService = scene.simulation.schedule().variant("returns in service");
-          if (returnsInService) {
-            scene.jumpAll(DAY.negated());
-          }
-          scene.expect(scene.b, "SET " + key + " new", "OK");
-          scene.pass(200);
-          scene.cluster.members.forEach(SimMember::crash);
-          if (!returnsInService) {
-            scene.jumpAll(DAY.negated());
-          }
+    play(scene -> {
+      String key = scene.keys.get(0);
+      scene.jumpAll(DAY);
+      boolean returnsInService = scene.simulation.schedule().variant("returns in service");
+      if (returnsInService) {
+        scene.jumpAll(DAY.negated());
+      }
+      scene.expect(scene.b, "SET " + key + " new", "OK");
+      scene.pass(200);
+      scene.cluster.members.forEach(SimMember::crash);
+      if (!returnsInService) {
+        scene.jumpAll(DAY.negated());
+      }
 
-          scene.a.start();
-          scene.b.start();
-          scene.pass(5000);
+      scene.a.start();
+      scene.b.start();
+      scene.pass(5000);
 
-          assertThat(scene.a.node().leases().term(new Key(0, SimCommand.bytes(key)).slot()))
-              .isGreaterThan(
-                  scene.b.committed(new Key(0, SimCommand.bytes(key))).version().latest())
-              .isLessThan(Long.MAX_VALUE);
-          scene.expect(scene.a, "GET " + key, "new");
-        });
+      assertThat(scene.a.node().leases().term(new Key(0, SimCommand.bytes(key)).slot()))
+          .isGreaterThan(scene.b.committed(new Key(0, SimCommand.bytes(key))).version().latest())
+          .isLessThan(Long.MAX_VALUE);
+      scene.expect(scene.a, "GET " + key, "new");
+    });
   }
 
   /** Two nodes restart long before the third, so no majority of the clocks shows one time. */
   @Test
   void sessionsSurviveRequestsWhileTwoClocksDisagree() {
-    play(
-        scene -> {
-          long inAnHour = scene.a.timeMillis() + 3_600_000;
-          scene.expect(scene.a, "SET lasting 1", "OK");
-          scene.pass(200);
-          scene.cluster.members.forEach(SimMember::crash);
-          scene.b.machine.jumpWallClock(error(scene));
-          scene.a.start();
-          scene.b.start();
-          scene.pass(4000);
+    play(scene -> {
+      long inAnHour = scene.a.timeMillis() + 3_600_000;
+      scene.expect(scene.a, "SET lasting 1", "OK");
+      scene.pass(200);
+      scene.cluster.members.forEach(SimMember::crash);
+      scene.b.machine.jumpWallClock(error(scene));
+      scene.a.start();
+      scene.b.start();
+      scene.pass(4000);
 
-          for (String key : scene.keys) {
-            for (String command : List.of("GET " + key, "PEXPIRE " + key + " 3600000")) {
-              Answer answer = scene.cluster.ask(scene.a, command);
-              assertThat(answer.text()).matches("ada|1|CLUSTERDOWN .*clocks.*");
-            }
-          }
-          assertThat(
-                  scene
-                      .cluster
-                      .ask(scene.b, Level.Named.ONE, List.of("GET " + scene.keys.get(0)))
-                      .text())
-              .isNotEqualTo(Answer.NIL);
-          scene.cluster.ask(scene.a, "PEXPIREAT lasting " + inAnHour);
-          scene.expect(scene.a, "SET new bob EX 3600", "OK");
-          scene.pass(62_000); // longer than the nodes wait for an agreement
-          scene.c.start();
-          scene.awaitService();
+      for (String key : scene.keys) {
+        for (String command : List.of("GET " + key, "PEXPIRE " + key + " 3600000")) {
+          Answer answer = scene.cluster.ask(scene.a, command);
+          assertThat(answer.text()).matches("ada|1|CLUSTERDOWN .*clocks.*");
+        }
+      }
+      assertThat(
+              scene
+                  .cluster
+                  .ask(scene.b, Level.Named.ONE, List.of("GET " + scene.keys.get(0)))
+                  .text())
+          .isNotEqualTo(Answer.NIL);
+      scene.cluster.ask(scene.a, "PEXPIREAT lasting " + inAnHour);
+      scene.expect(scene.a, "SET new bob EX 3600", "OK");
+      scene.pass(62_000); // longer than the nodes wait for an agreement
+      scene.c.start();
+      scene.awaitService();
 
-          scene.keys.forEach(key -> scene.expect(scene.b, "GET " + key, "ada"));
-          scene.expect(scene.c, "GET lasting", "1");
-          scene.expect(scene.c, "GET new", "bob");
-          assertThat(scene.leadMillis(scene.c)).isLessThan(60_000);
-        });
+      scene.keys.forEach(key -> scene.expect(scene.b, "GET " + key, "ada"));
+      scene.expect(scene.c, "GET lasting", "1");
+      scene.expect(scene.c, "GET new", "bob");
+      assertThat(scene.leadMillis(scene.c)).isLessThan(60_000);
+    });
   }
 }

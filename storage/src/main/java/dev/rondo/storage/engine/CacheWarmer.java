@@ -98,10 +98,8 @@ public final class CacheWarmer implements AutoCloseable {
     try {
       if (mayContinue(list) && parts.clock.instant().isBefore(staleAt)) {
         JobAccount account = parts.budget.of(BackgroundJob.WARMING);
-        account.charge(
-            () ->
-                parts.table.walk(
-                    Family.ROWS, rows -> step(list, new RowWalk(rows, parts.unreadable))));
+        account.charge(() ->
+            parts.table.walk(Family.ROWS, rows -> step(list, new RowWalk(rows, parts.unreadable))));
         long pauseMillis = parts.lookup.isReadingDisk() ? PAUSE_MILLIS : 0;
         account.whenDue(() -> loader.executeAfter(pauseMillis, () -> load(list)));
         return;
@@ -156,11 +154,10 @@ public final class CacheWarmer implements AutoCloseable {
     parts
         .memory
         .idleTimes()
-        .forEachCached(
-            (position, idleSeconds) -> {
-              list.add(position, idleSeconds);
-              steps.pause();
-            });
+        .forEachCached((position, idleSeconds) -> {
+          list.add(position, idleSeconds);
+          steps.pause();
+        });
     try {
       DurableFiles.write(file, list.encode());
       savedActivity = activity;

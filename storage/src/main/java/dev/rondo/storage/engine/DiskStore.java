@@ -513,12 +513,11 @@ public final class DiskStore implements Store {
   @Override
   public void whenSynced(Runnable task) {
     Commit commit =
-        parts.commits.commit(
-            failure -> {
-              if (failure == null) {
-                parts.syncer.whenSynced(task);
-              }
-            });
+        parts.commits.commit(failure -> {
+          if (failure == null) {
+            parts.syncer.whenSynced(task);
+          }
+        });
     if (commit == Commit.DONE) {
       parts.syncer.whenSynced(task);
     }

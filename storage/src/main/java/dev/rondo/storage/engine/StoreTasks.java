@@ -86,14 +86,13 @@ record StoreTasks(
           commits.skipEarlierFailures();
           result = work.run();
           commit =
-              commits.commit(
-                  failure -> {
-                    if (failure == null) {
-                      threads.execute(completing(done, result));
-                    } else {
-                      done.failure(failure);
-                    }
-                  });
+              commits.commit(failure -> {
+                if (failure == null) {
+                  threads.execute(completing(done, result));
+                } else {
+                  done.failure(failure);
+                }
+              });
         } catch (RuntimeException | Error e) {
           done.failure(e);
           return;

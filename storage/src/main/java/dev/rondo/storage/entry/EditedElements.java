@@ -112,10 +112,9 @@ public final class EditedElements extends MapElements {
     Contents present = present();
     if (!present.edits.isEmpty()) {
       ElementEdits edits = new ElementEdits();
-      present.edits.forEach(
-          (key, value) ->
-              value.ifPresentOrElse(
-                  put -> edits.put(key.bytes(), put), () -> edits.remove(key.bytes())));
+      present.edits.forEach((key, value) ->
+          value.ifPresentOrElse(
+              put -> edits.put(key.bytes(), put), () -> edits.remove(key.bytes())));
       Elements edited = present.ordered.edit(edits, new Dot(0, 0, latestHybridTime));
       Elements fitting = TreeElements.fitting(type, edited, TreeElements.MIN_ELEMENTS);
       present.ordered =

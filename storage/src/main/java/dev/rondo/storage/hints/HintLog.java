@@ -270,12 +270,11 @@ public final class HintLog implements HintStore {
   @Override
   public Set<Long> targets() {
     Set<Long> withHints = new HashSet<>();
-    targets.forEach(
-        (target, hints) -> {
-          if (hints.count() > 0) {
-            withHints.add(target);
-          }
-        });
+    targets.forEach((target, hints) -> {
+      if (hints.count() > 0) {
+        withHints.add(target);
+      }
+    });
     return withHints;
   }
 

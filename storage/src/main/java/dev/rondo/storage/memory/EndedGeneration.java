@@ -98,12 +98,11 @@ public final class EndedGeneration {
   /** Drops the removed rows from memory; called once the table has the whole generation. */
   void forgetRemoved() {
     Arrays.stream(removed, 0, removedCount)
-        .forEach(
-            rowHash ->
-                rows.visit(
-                    rowHash,
-                    (head, index, place) ->
-                        !head.is(Head.REMOVED) || head.generation() > generation.number));
+        .forEach(rowHash ->
+            rows.visit(
+                rowHash,
+                (head, index, place) ->
+                    !head.is(Head.REMOVED) || head.generation() > generation.number));
   }
 
   /** The rows whose contents were objects. */

@@ -91,12 +91,11 @@ public final class LeafCounter {
                   open.replaceAll((counting, from) -> step(rows, from, counting));
                   return true;
                 });
-        open.forEach(
-            (counting, from) -> {
-              if (from.length == 0) {
-                var unusedResult = leaves.finish(counting);
-              }
-            });
+        open.forEach((counting, from) -> {
+          if (from.length == 0) {
+            var unusedResult = leaves.finish(counting);
+          }
+        });
         open.values().removeIf(from -> from.length == 0);
       }
     } finally {

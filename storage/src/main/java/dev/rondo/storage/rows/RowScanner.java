@@ -30,17 +30,16 @@ public final class RowScanner {
   <T> T scan(int lastSlot, boolean isOnce, Function<MergedRows, T> work) {
     return memory
         .generations()
-        .scan(
-            changed -> {
-              Function<Table.Cursor, T> merged =
-                  rows -> work.apply(new MergedRows(changed, rows, unreadable, lastSlot));
-              if (isOnce) {
-                return table.walkOnce(Family.ROWS, merged);
-              }
-              byte[] end = RowKey.firstAt(ScanChunk.cursorAt(lastSlot + 1, 0));
-              return lastSlot == Slots.COUNT - 1
-                  ? table.walk(Family.ROWS, merged)
-                  : table.walkUntil(Family.ROWS, end, merged);
-            });
+        .scan(changed -> {
+          Function<Table.Cursor, T> merged =
+              rows -> work.apply(new MergedRows(changed, rows, unreadable, lastSlot));
+          if (isOnce) {
+            return table.walkOnce(Family.ROWS, merged);
+          }
+          byte[] end = RowKey.firstAt(ScanChunk.cursorAt(lastSlot + 1, 0));
+          return lastSlot == Slots.COUNT - 1
+              ? table.walk(Family.ROWS, merged)
+              : table.walkUntil(Family.ROWS, end, merged);
+        });
   }
 }

@@ -122,9 +122,8 @@ public record Retention(List<Flushed> flushed, List<Coverage> coverage) {
             .map(each -> new Flushed(each.time(), swapped.applyAsInt(each.database()), each.id()))
             .toList(),
         coverage.stream()
-            .map(
-                each ->
-                    new Coverage(swapped.applyAsInt(each.database()), each.since(), each.epoch()))
+            .map(each ->
+                new Coverage(swapped.applyAsInt(each.database()), each.since(), each.epoch()))
             .toList());
   }
 

@@ -48,11 +48,10 @@ public final class DraftMarkers {
     byte[] first = Arrays.copyOfRange(marker, FIRST.length, marker.length);
     byte[] end = first.clone();
     ByteBuffer.wrap(end).putLong(end.length - Long.BYTES, collectionOf(marker) + 1);
-    table.write(
-        batch -> {
-          batch.deleteRange(Family.PAGES, first, end);
-          batch.delete(Family.META, marker);
-        });
+    table.write(batch -> {
+      batch.deleteRange(Family.PAGES, first, end);
+      batch.delete(Family.META, marker);
+    });
   }
 
   private static long collectionOf(byte[] marker) {

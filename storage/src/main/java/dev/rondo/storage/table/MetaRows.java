@@ -131,15 +131,14 @@ public final class MetaRows {
 
   /** Saves the known leaves for the next run of the store, after the last change. */
   public static void leaveLeaves(Table table, MerkleLeaves leaves) {
-    table.write(
-        batch -> {
-          for (int slot = 0; slot < Slots.COUNT; slot++) {
-            SlotLeaves known = leaves.known(slot);
-            if (known != null) {
-              batch.put(Family.META, slotKey(LEAVES, slot), encode(known));
-            }
-          }
-        });
+    table.write(batch -> {
+      for (int slot = 0; slot < Slots.COUNT; slot++) {
+        SlotLeaves known = leaves.known(slot);
+        if (known != null) {
+          batch.put(Family.META, slotKey(LEAVES, slot), encode(known));
+        }
+      }
+    });
   }
 
   static byte[] encode(SlotLeaves leaves) {

@@ -127,11 +127,9 @@ public final class RocksTable implements Table {
       List<byte[]> names = RocksDB.listColumnFamilies(listing, files.toString());
       List<Family> present =
           Stream.of(Family.values())
-              .filter(
-                  family ->
-                      family != Family.BODIES
-                          || names.stream()
-                              .anyMatch(name -> Arrays.equals(name, family.storedName())))
+              .filter(family ->
+                  family != Family.BODIES
+                      || names.stream().anyMatch(name -> Arrays.equals(name, family.storedName())))
               .toList();
       return new RocksTable(
           options,

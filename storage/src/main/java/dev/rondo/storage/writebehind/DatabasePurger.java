@@ -109,11 +109,8 @@ public final class DatabasePurger {
       byte[] from = next;
       List<Key> tombstones = new ArrayList<>();
       next =
-          writer.change(
-              batch ->
-                  removals == databases.removals()
-                      ? deleteSome(batch, from, ids, tombstones)
-                      : END);
+          writer.change(batch ->
+              removals == databases.removals() ? deleteSome(batch, from, ids, tombstones) : END);
       purgeTombstones(tombstones);
       steps.pause();
     }

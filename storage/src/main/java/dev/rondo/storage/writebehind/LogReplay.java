@@ -215,13 +215,12 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
   private void applyWaiting() {
     restoreRows();
     Map<Key, StoredRow> inTable = tableRows.rows(waiting.keySet());
-    waiting.forEach(
-        (key, changes) -> {
-          for (Change change : changes) {
-            StoredRow changed = memory.get(key, false);
-            apply(key, change, changed != null ? changed : inTable.get(key));
-          }
-        });
+    waiting.forEach((key, changes) -> {
+      for (Change change : changes) {
+        StoredRow changed = memory.get(key, false);
+        apply(key, change, changed != null ? changed : inTable.get(key));
+      }
+    });
     waiting.clear();
     waitingBytes = 0;
   }
@@ -356,13 +355,12 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
    * unreadable; the delta's bytes are kept for inspection.
    */
   private void giveUpIncomplete() {
-    incomplete.forEach(
-        (key, bytes) -> {
-          if (!lookup.find(key, false).row().isUnreadable()) {
-            LOG.error("the log has a change of {} that does not fit what is stored", key);
-            table.put(Family.ROWS, RowKey.encode(key), bytes);
-            memory.invalidate(key);
-          }
-        });
+    incomplete.forEach((key, bytes) -> {
+      if (!lookup.find(key, false).row().isUnreadable()) {
+        LOG.error("the log has a change of {} that does not fit what is stored", key);
+        table.put(Family.ROWS, RowKey.encode(key), bytes);
+        memory.invalidate(key);
+      }
+    });
   }
 }

@@ -115,12 +115,11 @@ public final class TableWriter implements AutoCloseable {
   /** Replaying a splice copies the whole string. */
   private static long splicedBytes(Records records) {
     long[] bytes = {0};
-    records.forEachOther(
-        operation -> {
-          if (operation instanceof RowChange change && change.kind() == RowChange.Kind.SPLICE) {
-            bytes[0] += change.after().entry().elements().weightBytes();
-          }
-        });
+    records.forEachOther(operation -> {
+      if (operation instanceof RowChange change && change.kind() == RowChange.Kind.SPLICE) {
+        bytes[0] += change.after().entry().elements().weightBytes();
+      }
+    });
     return bytes[0];
   }
 

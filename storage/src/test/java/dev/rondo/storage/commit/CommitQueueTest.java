@@ -278,18 +278,17 @@ class CommitQueueTest implements CommitQueue.Outcomes {
     done();
     CompletableFuture<List<String>> other = new CompletableFuture<>();
     Thread thread =
-        new Thread(
-            () -> {
-              List<String> outcomes = new ArrayList<>();
-              for (int i = 0; i < 2; i++) {
-                try {
-                  outcomes.add(queue.commit(failure -> {}).toString());
-                } catch (StoreException e) {
-                  outcomes.add("failed");
-                }
-              }
-              other.complete(outcomes);
-            });
+        new Thread(() -> {
+          List<String> outcomes = new ArrayList<>();
+          for (int i = 0; i < 2; i++) {
+            try {
+              outcomes.add(queue.commit(failure -> {}).toString());
+            } catch (StoreException e) {
+              outcomes.add("failed");
+            }
+          }
+          other.complete(outcomes);
+        });
     thread.start();
     thread.join();
     assertThat(other.join()).containsExactly("failed", "DONE");

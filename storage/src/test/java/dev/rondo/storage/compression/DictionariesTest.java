@@ -162,10 +162,8 @@ class DictionariesTest {
                 }
               };
       IntStream.range(0, 32 + 2 * Runtime.getRuntime().availableProcessors())
-          .mapToObj(
-              i ->
-                  CompletableFuture.runAsync(
-                      client.apply(100 * i), task -> new Thread(task).start()))
+          .mapToObj(i ->
+              CompletableFuture.runAsync(client.apply(100 * i), task -> new Thread(task).start()))
           .toList()
           .forEach(CompletableFuture::join);
     }

@@ -211,17 +211,16 @@ class BodyCollectorTest {
   @Test
   void censusAndMovesBesideAWriterLoseNothing() {
     CompletableFuture<?> writes =
-        CompletableFuture.runAsync(
-            () -> {
-              Random random = new Random(1);
-              for (int i = 0; i < 5000; i++) {
-                int row = random.nextInt(1 + random.nextInt(KEYS)); // some are seldom written
-                store.set("k" + row, row + DATA);
-                if (i % 8 == 0) {
-                  store.commit();
-                }
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          Random random = new Random(1);
+          for (int i = 0; i < 5000; i++) {
+            int row = random.nextInt(1 + random.nextInt(KEYS)); // some are seldom written
+            store.set("k" + row, row + DATA);
+            if (i % 8 == 0) {
+              store.commit();
+            }
+          }
+        });
     do {
       bodies().garbage().setComplete(false);
       collect();

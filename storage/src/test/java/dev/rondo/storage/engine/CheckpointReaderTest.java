@@ -98,11 +98,10 @@ class CheckpointReaderTest {
   @Test
   void reportsWhenADatabaseWasFlushed() {
     try (TestStore store = TestStore.open(directory.resolve("data"))) {
-      store.exclusively(
-          rows -> {
-            rows.flush(2, 4711);
-            return true;
-          });
+      store.exclusively(rows -> {
+        rows.flush(2, 4711);
+        return true;
+      });
       try (CheckpointReader reader = CheckpointReader.open(checkpointOf(store), logs)) {
         assertThat(reader.next()).isFalse();
         assertThat(reader.flushedUpTo(2)).isEqualTo(4711);

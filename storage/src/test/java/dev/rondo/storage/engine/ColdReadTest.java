@@ -150,34 +150,32 @@ class ColdReadTest {
       List<Throwable> failures = java.util.Collections.synchronizedList(new ArrayList<>());
       for (int t = 0; t < threads; t++) {
         all.add(
-            new Thread(
-                () -> {
-                  for (int i = 0; i < rounds; i++) {
-                    store.mutate(key("k" + i % 8), store.incrementing());
-                    if (i % 16 == 0) {
-                      store.commit();
-                    }
-                  }
-                }));
+            new Thread(() -> {
+              for (int i = 0; i < rounds; i++) {
+                store.mutate(key("k" + i % 8), store.incrementing());
+                if (i % 16 == 0) {
+                  store.commit();
+                }
+              }
+            }));
       }
       // readers fill the cache from the disk and must never put an older row over a newer one
       for (int t = 0; t < 2; t++) {
         all.add(
-            new Thread(
-                () -> {
-                  for (int i = 0; running.get(); i++) {
-                    long value = Long.parseLong(String.valueOf(store.get("k" + i % 8)));
-                    long before = seen.getAndAccumulate(i % 8, value, Math::max);
-                    if (value < before) {
-                      // another reader may have been faster; reading again must not be older
-                      long again = Long.parseLong(String.valueOf(store.get("k" + i % 8)));
-                      if (again < before) {
-                        failures.add(new AssertionError(again + " after " + before));
-                      }
-                    }
-                    store.evict();
+            new Thread(() -> {
+              for (int i = 0; running.get(); i++) {
+                long value = Long.parseLong(String.valueOf(store.get("k" + i % 8)));
+                long before = seen.getAndAccumulate(i % 8, value, Math::max);
+                if (value < before) {
+                  // another reader may have been faster; reading again must not be older
+                  long again = Long.parseLong(String.valueOf(store.get("k" + i % 8)));
+                  if (again < before) {
+                    failures.add(new AssertionError(again + " after " + before));
                   }
-                }));
+                }
+                store.evict();
+              }
+            }));
       }
       all.forEach(Thread::start);
       for (Thread thread : all.subList(0, threads)) {

@@ -61,11 +61,10 @@ class CompressionTest extends CompressionTestCase {
       assertThat(store.leaves(0, 2000)).usingRecursiveComparison().isEqualTo(plain.leaves(0, 2000));
       model
           .keySet()
-          .forEach(
-              key ->
-                  assertThat(store.read(key(key)))
-                      .usingRecursiveComparison()
-                      .isEqualTo(plain.read(key(key))));
+          .forEach(key ->
+              assertThat(store.read(key(key)))
+                  .usingRecursiveComparison()
+                  .isEqualTo(plain.read(key(key))));
     }
   }
 
@@ -144,11 +143,10 @@ class CompressionTest extends CompressionTestCase {
   }
 
   private void flushAndRetain() {
-    store.exclusively(
-        rows -> {
-          rows.flushAndRetain(0, 0, TestStore.START_MILLIS << 16, 0);
-          return true;
-        });
+    store.exclusively(rows -> {
+      rows.flushAndRetain(0, 0, TestStore.START_MILLIS << 16, 0);
+      return true;
+    });
   }
 
   private String retained(String key) {
@@ -419,13 +417,12 @@ class CompressionTest extends CompressionTestCase {
     Runnable client =
         () -> {
           while (!isDone.get()) {
-            model.forEach(
-                (key, value) -> {
-                  assertThat(store.get(key)).isEqualTo(value);
-                  if (key.endsWith("7")) {
-                    store.set(key, value);
-                  }
-                });
+            model.forEach((key, value) -> {
+              assertThat(store.get(key)).isEqualTo(value);
+              if (key.endsWith("7")) {
+                store.set(key, value);
+              }
+            });
             store.evict();
           }
         };

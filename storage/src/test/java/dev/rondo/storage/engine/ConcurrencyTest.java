@@ -46,14 +46,13 @@ class ConcurrencyTest {
     List<Thread> threads = new ArrayList<>();
     for (Runnable work : works) {
       threads.add(
-          new Thread(
-              () -> {
-                try {
-                  work.run();
-                } catch (RuntimeException | Error e) {
-                  failures.add(e);
-                }
-              }));
+          new Thread(() -> {
+            try {
+              work.run();
+            } catch (RuntimeException | Error e) {
+              failures.add(e);
+            }
+          }));
     }
     threads.forEach(Thread::start);
     for (Thread thread : threads) {
@@ -69,16 +68,15 @@ class ConcurrencyTest {
     int rounds = fsync == Fsync.ALWAYS ? 200 : Effort.of(400, 4000);
     List<Runnable> works = new ArrayList<>();
     for (int t = 0; t < THREADS; t++) {
-      works.add(
-          () -> {
-            for (int i = 0; i < rounds; i++) {
-              store.mutate(key("c" + i % 5), store.incrementing());
-              if (i % 10 == 9) {
-                store.commit();
-              }
-            }
+      works.add(() -> {
+        for (int i = 0; i < rounds; i++) {
+          store.mutate(key("c" + i % 5), store.incrementing());
+          if (i % 10 == 9) {
             store.commit();
-          });
+          }
+        }
+        store.commit();
+      });
     }
     together(works);
     store.close();
@@ -100,32 +98,30 @@ class ConcurrencyTest {
     List<Runnable> works = new ArrayList<>();
     for (int t = 0; t < 4; t++) {
       Random random = new Random(t);
-      works.add(
-          () -> {
-            for (int i = 0; i < 2000; i++) {
-              Key from = accounts.get(random.nextInt(10));
-              Key to = accounts.get(random.nextInt(10));
-              store.transact(
-                  List.of(from, to),
-                  rows -> {
-                    long amount = random.nextInt(10);
-                    add(rows, from, -amount);
-                    add(rows, to, amount);
-                    return true;
-                  });
-            }
-            running.set(false);
-          });
+      works.add(() -> {
+        for (int i = 0; i < 2000; i++) {
+          Key from = accounts.get(random.nextInt(10));
+          Key to = accounts.get(random.nextInt(10));
+          store.transact(
+              List.of(from, to),
+              rows -> {
+                long amount = random.nextInt(10);
+                add(rows, from, -amount);
+                add(rows, to, amount);
+                return true;
+              });
+        }
+        running.set(false);
+      });
     }
-    works.add(
-        () -> {
-          while (running.get()) {
-            long sum = store.transact(accounts, rows -> sum(rows, accounts));
-            assertThat(sum).isEqualTo(1000);
-            long exclusive = store.exclusively(rows -> sum(rows, accounts));
-            assertThat(exclusive).isEqualTo(1000);
-          }
-        });
+    works.add(() -> {
+      while (running.get()) {
+        long sum = store.transact(accounts, rows -> sum(rows, accounts));
+        assertThat(sum).isEqualTo(1000);
+        long exclusive = store.exclusively(rows -> sum(rows, accounts));
+        assertThat(exclusive).isEqualTo(1000);
+      }
+    });
     together(works);
     long end = store.transact(accounts, rows -> sum(rows, accounts));
     assertThat(end).isEqualTo(1000);
@@ -150,33 +146,31 @@ class ConcurrencyTest {
     store.set("second", "0");
     AtomicBoolean running = new AtomicBoolean(true);
     List<Runnable> works = new ArrayList<>();
-    works.add(
-        () -> {
-          for (int i = 1; i <= Effort.of(2_000, 20_000); i++) {
-            byte[] value = TestStore.bytes(Integer.toString(i));
-            store.transact(
-                both,
-                rows -> {
-                  both.forEach(k -> rows.mutate(k, store.setting(value, Entry.NO_EXPIRY)));
-                  return true;
-                });
-            if (i % 5 == 0) {
-              store.commit();
-            }
-          }
-          running.set(false);
-        });
+    works.add(() -> {
+      for (int i = 1; i <= Effort.of(2_000, 20_000); i++) {
+        byte[] value = TestStore.bytes(Integer.toString(i));
+        store.transact(
+            both,
+            rows -> {
+              both.forEach(k -> rows.mutate(k, store.setting(value, Entry.NO_EXPIRY)));
+              return true;
+            });
+        if (i % 5 == 0) {
+          store.commit();
+        }
+      }
+      running.set(false);
+    });
     for (int t = 0; t < 2; t++) {
       Key one = both.get(t);
       Key other = both.get(1 - t);
-      works.add(
-          () -> {
-            while (running.get()) {
-              long before = Long.parseLong(String.valueOf(store.get(one)));
-              long after = Long.parseLong(String.valueOf(store.get(other)));
-              assertThat(after).isGreaterThanOrEqualTo(before);
-            }
-          });
+      works.add(() -> {
+        while (running.get()) {
+          long before = Long.parseLong(String.valueOf(store.get(one)));
+          long after = Long.parseLong(String.valueOf(store.get(other)));
+          assertThat(after).isGreaterThanOrEqualTo(before);
+        }
+      });
     }
     together(works);
   }
@@ -188,28 +182,26 @@ class ConcurrencyTest {
     List<Runnable> works = new ArrayList<>();
     for (int t = 0; t < 3; t++) {
       int number = t;
-      works.add(
-          () -> {
-            for (int i = 0; i < Effort.of(600, 5000); i++) {
-              Key key = key(i % 3, number + "." + i % 100);
-              store.set(key, "v", TestStore.START_MILLIS + 60_000);
-              if (i % 50 == 0) {
-                store.commit();
-              }
-            }
-            running.set(false);
-          });
-    }
-    works.add(
-        () -> {
-          while (running.get()) {
-            if (flushes.incrementAndGet() % 2 == 0) {
-              store.flushAll();
-            } else {
-              store.flush(1);
-            }
+      works.add(() -> {
+        for (int i = 0; i < Effort.of(600, 5000); i++) {
+          Key key = key(i % 3, number + "." + i % 100);
+          store.set(key, "v", TestStore.START_MILLIS + 60_000);
+          if (i % 50 == 0) {
+            store.commit();
           }
-        });
+        }
+        running.set(false);
+      });
+    }
+    works.add(() -> {
+      while (running.get()) {
+        if (flushes.incrementAndGet() % 2 == 0) {
+          store.flushAll();
+        } else {
+          store.flush(1);
+        }
+      }
+    });
     together(works);
     for (int database = 0; database < 3; database++) {
       assertThat(store.store.size(database)).isEqualTo(store.scan(database, 100).size());

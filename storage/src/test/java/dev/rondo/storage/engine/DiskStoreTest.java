@@ -69,13 +69,12 @@ class DiskStoreTest {
   void changesNothingWhenTheMutationThrows() {
     try (TestStore store = TestStore.open(directory)) {
       store.set("k", "v");
-      assertThatThrownBy(
-              () ->
-                  store.mutate(
-                      key("k"),
-                      stored -> {
-                        throw new IllegalStateException("no");
-                      }))
+      assertThatThrownBy(() ->
+              store.mutate(
+                  key("k"),
+                  stored -> {
+                    throw new IllegalStateException("no");
+                  }))
           .hasMessage("no");
       assertThat(store.get("k")).isEqualTo("v");
     }
@@ -118,14 +117,13 @@ class DiskStoreTest {
   @Test
   void transactionThatThrowsChangesNothing() {
     try (TestStore store = TestStore.open(directory)) {
-      assertThatThrownBy(
-              () ->
-                  store.transact(
-                      List.of(key("a")),
-                      rows -> {
-                        rows.mutate(key("a"), store.incrementing());
-                        throw new IllegalStateException("no");
-                      }))
+      assertThatThrownBy(() ->
+              store.transact(
+                  List.of(key("a")),
+                  rows -> {
+                    rows.mutate(key("a"), store.incrementing());
+                    throw new IllegalStateException("no");
+                  }))
           .hasMessage("no");
       assertThat(store.read(key("a"))).isNull();
       assertThat(store.store.size(0)).isZero();
@@ -138,14 +136,13 @@ class DiskStoreTest {
       assertThatThrownBy(
               () -> store.transact(List.of(key("a")), rows -> TestStore.text(rows.read(key("b")))))
           .isInstanceOf(IllegalArgumentException.class);
-      assertThatThrownBy(
-              () ->
-                  store.transact(
-                      List.of(key("a")),
-                      rows -> {
-                        rows.flush(0);
-                        return true;
-                      }))
+      assertThatThrownBy(() ->
+              store.transact(
+                  List.of(key("a")),
+                  rows -> {
+                    rows.flush(0);
+                    return true;
+                  }))
           .isInstanceOf(IllegalStateException.class);
     }
   }
@@ -191,11 +188,10 @@ class DiskStoreTest {
   void refusesToStoreAnUnloadedEntry() {
     try (TestStore store = TestStore.open(directory)) {
       store.set("k", "v");
-      assertThatThrownBy(
-              () ->
-                  store.mutate(
-                      key("k"),
-                      stored -> Mutation.Outcome.put(true, requireNonNull(stored).unloaded())))
+      assertThatThrownBy(() ->
+              store.mutate(
+                  key("k"),
+                  stored -> Mutation.Outcome.put(true, requireNonNull(stored).unloaded())))
           .isInstanceOf(IllegalArgumentException.class);
     }
   }

@@ -332,11 +332,10 @@ class ExpirySweeperTest {
   @Test
   void afterASwapTheKeyIsAnnouncedUnderItsNewDatabase() {
     set("k", SECOND);
-    store.exclusively(
-        rows -> {
-          rows.swap(0, 5);
-          return true;
-        });
+    store.exclusively(rows -> {
+      rows.swap(0, 5);
+      return true;
+    });
     store.clock.advance(2 * SECOND);
     store.sweep();
     assertThat(expired).containsExactly(key(5, "k"));

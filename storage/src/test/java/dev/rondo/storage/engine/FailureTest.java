@@ -196,10 +196,8 @@ class FailureTest {
           .isInstanceOfSatisfying(
               StoreException.class,
               e -> assertThat(e.kind()).isEqualTo(StoreException.Kind.DISK_FULL));
-      assertThatThrownBy(
-              () ->
-                  full.transact(
-                      List.of(key("k")), rows -> rows.mutate(key("k"), full.incrementing())))
+      assertThatThrownBy(() ->
+              full.transact(List.of(key("k")), rows -> rows.mutate(key("k"), full.incrementing())))
           .isInstanceOf(StoreException.class);
       assertThat(full.read(key("k"))).isNull();
       assertThat(full.mutate(key("k"), TestStore.purging())).isFalse();

@@ -150,19 +150,18 @@ class FlushTest {
   void aTransactionSeesItsOwnFlush() {
     store.set(key(0, "a"), "1");
     store.set(key(1, "b"), "2");
-    store.exclusively(
-        rows -> {
-          rows.flush(0);
-          assertThat(rows.read(key(0, "a"))).isNull();
-          assertThat(rows.size(0)).isZero();
-          rows.mutate(key(0, "c"), store.setting(TestStore.bytes("3"), Entry.NO_EXPIRY));
-          assertThat(rows.size(0)).isEqualTo(1);
-          assertThat(rows.scan(0, 0, 10).rows()).hasSize(1);
-          rows.flush(1);
-          rows.flush(0);
-          rows.mutate(key(0, "d"), store.setting(TestStore.bytes("4"), Entry.NO_EXPIRY));
-          return true;
-        });
+    store.exclusively(rows -> {
+      rows.flush(0);
+      assertThat(rows.read(key(0, "a"))).isNull();
+      assertThat(rows.size(0)).isZero();
+      rows.mutate(key(0, "c"), store.setting(TestStore.bytes("3"), Entry.NO_EXPIRY));
+      assertThat(rows.size(0)).isEqualTo(1);
+      assertThat(rows.scan(0, 0, 10).rows()).hasSize(1);
+      rows.flush(1);
+      rows.flush(0);
+      rows.mutate(key(0, "d"), store.setting(TestStore.bytes("4"), Entry.NO_EXPIRY));
+      return true;
+    });
     assertThat(store.get(key(0, "a"))).isNull();
     assertThat(store.get(key(0, "c"))).isNull();
     assertThat(store.get(key(0, "d"))).isEqualTo("4");
@@ -199,14 +198,12 @@ class FlushTest {
   @Test
   void aTransactionThatThrowsFlushesNothing() {
     store.set("k", "v");
-    assertThatThrownBy(
-            () ->
-                store.exclusively(
-                    rows -> {
-                      rows.flush(0);
-                      rows.swap(0, 1);
-                      throw new IllegalStateException("no");
-                    }))
+    assertThatThrownBy(() ->
+            store.exclusively(rows -> {
+              rows.flush(0);
+              rows.swap(0, 1);
+              throw new IllegalStateException("no");
+            }))
         .hasMessage("no");
     assertThat(store.get("k")).isEqualTo("v");
   }
@@ -216,13 +213,12 @@ class FlushTest {
     store.set(key(0, "k"), "zero");
     store.set(key(1, "k"), "one", TestStore.START_MILLIS + 1000);
     store.set(key(1, "l"), "one");
-    store.exclusively(
-        rows -> {
-          rows.swap(0, 1);
-          assertThat(TestStore.text(rows.read(key(0, "k")))).isEqualTo("one");
-          assertThat(rows.size(0)).isEqualTo(2);
-          return true;
-        });
+    store.exclusively(rows -> {
+      rows.swap(0, 1);
+      assertThat(TestStore.text(rows.read(key(0, "k")))).isEqualTo("one");
+      assertThat(rows.size(0)).isEqualTo(2);
+      return true;
+    });
     assertThat(store.get(key(0, "k"))).isEqualTo("one");
     assertThat(store.get(key(1, "k"))).isEqualTo("zero");
     assertThat(store.store.size(0)).isEqualTo(2);

@@ -416,18 +416,17 @@ class HeadsAndBodiesTest {
     List<Key> keys = IntStream.range(0, 300).mapToObj(i -> key("k" + i)).toList();
     keys.forEach(key -> store.set(key, key + ";"));
     CompletableFuture<Void> writing =
-        CompletableFuture.runAsync(
-            () -> {
-              Random random = new Random(1);
-              for (int i = 1; i <= Effort.of(3_000, 6000); i++) {
-                Key key = keys.get(random.nextInt(keys.size()));
-                store.set(key, (key + "-" + i + ";").repeat(1 + random.nextInt(200)));
-                if (i % 1000 == 0) {
-                  store.writeTable();
-                  store.evict();
-                }
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          Random random = new Random(1);
+          for (int i = 1; i <= Effort.of(3_000, 6000); i++) {
+            Key key = keys.get(random.nextInt(keys.size()));
+            store.set(key, (key + "-" + i + ";").repeat(1 + random.nextInt(200)));
+            if (i % 1000 == 0) {
+              store.writeTable();
+              store.evict();
+            }
+          }
+        });
     while (!writing.isDone()) {
       for (Key key : keys) {
         String[] parts = Objects.requireNonNull(store.get(key)).split(";", 0);

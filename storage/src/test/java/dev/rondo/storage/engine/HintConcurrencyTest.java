@@ -34,14 +34,13 @@ class HintConcurrencyTest {
   private final AtomicInteger running = new AtomicInteger(WRITERS);
 
   private Thread thread(Runnable work) {
-    return new Thread(
-        () -> {
-          try {
-            work.run();
-          } catch (RuntimeException | Error e) {
-            failures.add(e);
-          }
-        });
+    return new Thread(() -> {
+      try {
+        work.run();
+      } catch (RuntimeException | Error e) {
+        failures.add(e);
+      }
+    });
   }
 
   /**

@@ -337,13 +337,12 @@ class LargeCollectionTest {
       List<Future<?>> readers = new ArrayList<>();
       for (int i = 0; i < 2; i++) {
         readers.add(
-            threads.submit(
-                () -> {
-                  while (!over.get()) {
-                    // each write moves one member from one end to the other
-                    assertThat(contents(KEY).size()).isEqualTo(MEMBERS);
-                  }
-                }));
+            threads.submit(() -> {
+              while (!over.get()) {
+                // each write moves one member from one end to the other
+                assertThat(contents(KEY).size()).isEqualTo(MEMBERS);
+              }
+            }));
       }
       for (int i = 0; i < Effort.of(500, 1500); i++) {
         ElementEdits move =

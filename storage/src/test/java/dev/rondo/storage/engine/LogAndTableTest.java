@@ -158,10 +158,8 @@ class LogAndTableTest {
     CountDownLatch gate = sink.hold();
     CompletableFuture<Void> writing = CompletableFuture.runAsync(store::writeTable);
     await()
-        .until(
-            () ->
-                parts.memory.generations().beingWritten() != null
-                    && !parts.locks.isHeldExclusively());
+        .until(() ->
+            parts.memory.generations().beingWritten() != null && !parts.locks.isHeldExclusively());
     parts.memory.generations().current().addReplayCost(TableLimits.replayCost(0, 2_000_000, 0, 0));
     CompletableFuture<Void> set = CompletableFuture.runAsync(() -> store.set("k", "later"));
     await().until(() -> parts.backpressure.parkedEver() > 0);
@@ -179,10 +177,9 @@ class LogAndTableTest {
     CompletableFuture<Void> writing = CompletableFuture.runAsync(store::writeTable);
     try {
       await()
-          .until(
-              () ->
-                  parts.memory.generations().beingWritten() != null
-                      && !parts.locks.isHeldExclusively());
+          .until(() ->
+              parts.memory.generations().beingWritten() != null
+                  && !parts.locks.isHeldExclusively());
       parts.memory.generations().current().addReplayCost(160 << 20);
       CompletableFuture<Void> unused = CompletableFuture.runAsync(() -> store.set("later", "v"));
 
@@ -208,10 +205,8 @@ class LogAndTableTest {
     CountDownLatch gate = sink.hold();
     CompletableFuture<Void> writing = CompletableFuture.runAsync(store::writeTable);
     await()
-        .until(
-            () ->
-                parts.memory.generations().beingWritten() != null
-                    && !parts.locks.isHeldExclusively());
+        .until(() ->
+            parts.memory.generations().beingWritten() != null && !parts.locks.isHeldExclusively());
     parts.memory.generations().beingWritten().generation().addReplayCost(endedMb << 20);
     parts.memory.generations().current().addReplayCost(currentMb << 20);
     boolean isBehind = parts.writer.isBehind();

@@ -84,11 +84,10 @@ class MerkleLeavesTest {
       switch (random.nextInt(8)) {
         case 0 -> store.flush(random.nextInt(3));
         case 1 ->
-            store.exclusively(
-                rows -> {
-                  rows.swap(0, 1 + random.nextInt(2));
-                  return true;
-                });
+            store.exclusively(rows -> {
+              rows.swap(0, 1 + random.nextInt(2));
+              return true;
+            });
         case 2 -> store.dropSlots(slot("b"), slot("b"));
         case 3 -> store.store.parts().purger.purge();
         case 4 -> store.flushAll();
@@ -177,21 +176,20 @@ class MerkleLeavesTest {
       AtomicBoolean running = new AtomicBoolean(true);
       long writerSeed = random.nextLong();
       Thread writer =
-          new Thread(
-              () -> {
-                Random some = new Random(writerSeed);
-                while (running.get()) {
-                  Key key = tagged(some.nextInt(3), "a", some.nextInt(21_000));
-                  switch (some.nextInt(4)) {
-                    case 0 -> store.mutate(key, TestStore.purging());
-                    case 1 -> store.mutate(key, store.deleting());
-                    default -> store.set(key, "new");
-                  }
-                  if (some.nextInt(50) == 0) {
-                    store.commit();
-                  }
-                }
-              });
+          new Thread(() -> {
+            Random some = new Random(writerSeed);
+            while (running.get()) {
+              Key key = tagged(some.nextInt(3), "a", some.nextInt(21_000));
+              switch (some.nextInt(4)) {
+                case 0 -> store.mutate(key, TestStore.purging());
+                case 1 -> store.mutate(key, store.deleting());
+                default -> store.set(key, "new");
+              }
+              if (some.nextInt(50) == 0) {
+                store.commit();
+              }
+            }
+          });
       writer.start();
       SlotLeaves during = leaves("a");
       running.set(false);

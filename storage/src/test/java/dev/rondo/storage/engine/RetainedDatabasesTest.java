@@ -57,11 +57,10 @@ class RetainedDatabasesTest {
 
   private long flush(int database) {
     time++;
-    return store.exclusively(
-        all -> {
-          all.flushAndRetain(database, 0, time, 0);
-          return time;
-        });
+    return store.exclusively(all -> {
+      all.flushAndRetain(database, 0, time, 0);
+      return time;
+    });
   }
 
   private void purge() {

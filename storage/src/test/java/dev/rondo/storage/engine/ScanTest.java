@@ -199,17 +199,16 @@ class ScanTest {
     }
     AtomicBoolean running = new AtomicBoolean(true);
     Thread writer =
-        new Thread(
-            () -> {
-              for (int i = 0; running.get(); i++) {
-                store.set("stable" + i % 2000, "v" + i);
-                store.set("volatile" + i % 500, "v");
-                store.mutate(key("volatile" + (i + 250) % 500), TestStore.purging());
-                if (i % 10 == 0) {
-                  store.commit();
-                }
-              }
-            });
+        new Thread(() -> {
+          for (int i = 0; running.get(); i++) {
+            store.set("stable" + i % 2000, "v" + i);
+            store.set("volatile" + i % 500, "v");
+            store.mutate(key("volatile" + (i + 250) % 500), TestStore.purging());
+            if (i % 10 == 0) {
+              store.commit();
+            }
+          }
+        });
     writer.start();
     for (int round = 0; round < Effort.of(2, 30); round++) {
       assertThat(new HashSet<>(keys(store.scan(0, 50)))).containsAll(stable);

@@ -240,12 +240,11 @@ class SessionModelTest {
     store.scan(0, 5).forEach(row -> expiries.put(row.key(), row.entry().expireAtMillis()));
     assertThat(expiries.keySet()).isEqualTo(model.keySet());
     assertThat(store.store.size(0)).isEqualTo(model.size());
-    model.forEach(
-        (key, session) -> {
-          assertThat(expiries.get(key)).isEqualTo(session.expireAtMillis());
-          if (random.nextBoolean()) {
-            compare(key);
-          }
-        });
+    model.forEach((key, session) -> {
+      assertThat(expiries.get(key)).isEqualTo(session.expireAtMillis());
+      if (random.nextBoolean()) {
+        compare(key);
+      }
+    });
   }
 }

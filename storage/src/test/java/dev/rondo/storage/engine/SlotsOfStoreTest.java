@@ -98,11 +98,10 @@ class SlotsOfStoreTest {
   void keysCarryTheDatabaseThatClientsKnow() {
     fill();
     store.flush(1);
-    store.exclusively(
-        rows -> {
-          rows.swap(0, 2);
-          return true;
-        });
+    store.exclusively(rows -> {
+      rows.swap(0, 2);
+      return true;
+    });
     store.set(tagged(1, "a", 1000), "new");
     List<Key> keys = keys(store.scanSlots(slot("a"), slot("a"), 7));
     assertThat(keys).hasSize(68).contains(tagged(1, "a", 1000), tagged(2, "a", 0));
@@ -163,13 +162,12 @@ class SlotsOfStoreTest {
     }
     AtomicBoolean running = new AtomicBoolean(true);
     Thread writer =
-        new Thread(
-            () -> {
-              for (int i = 0; running.get(); i++) {
-                store.set(tagged(0, "b", i % 1000), "v" + i);
-                store.set(tagged(0, "a", i % 5), "again");
-              }
-            });
+        new Thread(() -> {
+          for (int i = 0; running.get(); i++) {
+            store.set(tagged(0, "b", i % 1000), "v" + i);
+            store.set(tagged(0, "a", i % 5), "again");
+          }
+        });
     writer.start();
     assertThat(store.dropSlots(slot("a"), slot("a"))).isGreaterThanOrEqualTo(rows);
     running.set(false);

@@ -280,11 +280,10 @@ public final class StoreCeilings {
     store.clock.set(expiry(lastRow));
     long before = store.store.statistics().expiredRows();
     Job job =
-        Job.of(
-            () -> {
-              store.sweep();
-              return store.store.statistics().expiredRows() - before;
-            });
+        Job.of(() -> {
+          store.sweep();
+          return store.store.statistics().expiredRows() - before;
+        });
     printJob("expiry sweeper, " + condition, job, "ends");
   }
 

@@ -146,18 +146,15 @@ class StoreModelTest {
   }
 
   private void swap(int one, int other) {
-    store.exclusively(
-        rows -> {
-          rows.swap(one, other);
-          return true;
-        });
+    store.exclusively(rows -> {
+      rows.swap(one, other);
+      return true;
+    });
     Map<Key, Held> swapped = new HashMap<>();
-    model.forEach(
-        (key, held) -> {
-          int database =
-              key.database() == one ? other : key.database() == other ? one : key.database();
-          swapped.put(key.inDatabase(database), held);
-        });
+    model.forEach((key, held) -> {
+      int database = key.database() == one ? other : key.database() == other ? one : key.database();
+      swapped.put(key.inDatabase(database), held);
+    });
     model.clear();
     model.putAll(swapped);
   }

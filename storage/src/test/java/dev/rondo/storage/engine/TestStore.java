@@ -300,14 +300,13 @@ public final class TestStore implements AutoCloseable {
   /** Sets fields of a hash, which replaces a value of another type; an empty text removes one. */
   Mutation<Boolean> settingFields(Map<String, String> fields) {
     ElementEdits edits = new ElementEdits();
-    fields.forEach(
-        (field, value) -> {
-          if (value.isEmpty()) {
-            edits.remove(bytes(field));
-          } else {
-            edits.put(bytes(field), HashFields.encode(bytes(value)));
-          }
-        });
+    fields.forEach((field, value) -> {
+      if (value.isEmpty()) {
+        edits.remove(bytes(field));
+      } else {
+        edits.put(bytes(field), HashFields.encode(bytes(value)));
+      }
+    });
     return old -> {
       RowVersion next = Entry.versionOf(old).increment(store.actor());
       long time = hybrid.nextAfter(old == null ? 0 : old.latestHybridTime());
@@ -386,13 +385,12 @@ public final class TestStore implements AutoCloseable {
   }
 
   void flush(int... databases) {
-    exclusively(
-        rows -> {
-          for (int database : databases) {
-            rows.flush(database);
-          }
-          return true;
-        });
+    exclusively(rows -> {
+      for (int database : databases) {
+        rows.flush(database);
+      }
+      return true;
+    });
   }
 
   void flushAll() {
@@ -500,14 +498,13 @@ public final class TestStore implements AutoCloseable {
   void commit() {
     CompletableFuture<Boolean> end = new CompletableFuture<>();
     Commit commit =
-        store.commit(
-            failure -> {
-              if (failure == null) {
-                end.complete(true);
-              } else {
-                end.completeExceptionally(failure);
-              }
-            });
+        store.commit(failure -> {
+          if (failure == null) {
+            end.complete(true);
+          } else {
+            end.completeExceptionally(failure);
+          }
+        });
     if (commit == Commit.PENDING) {
       await(end);
     }

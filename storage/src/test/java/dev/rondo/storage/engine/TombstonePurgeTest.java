@@ -87,13 +87,12 @@ class TombstonePurgeTest {
     AtomicBoolean isWritten = new AtomicBoolean();
 
     PurgedChunk chunk =
-        purgeChunk(
-            (key, entry) -> {
-              if (!isWritten.getAndSet(true)) {
-                store.set(key(1, "k"), "again");
-              }
-              return true;
-            });
+        purgeChunk((key, entry) -> {
+          if (!isWritten.getAndSet(true)) {
+            store.set(key(1, "k"), "again");
+          }
+          return true;
+        });
 
     assertThat(chunk.purged()).isOne();
     assertThat(keys()).containsExactly(key(1, "k"));

@@ -112,11 +112,10 @@ class TreeDraftTest {
           StoreParts parts = store.store.parts();
           PageSource pages = parts.pages.now(parts.databases.physical(KEY), stored.collection());
           TreeElements tree =
-              stored.from(
-                  id -> {
-                    used.add(id);
-                    return pages.load(id);
-                  });
+              stored.from(id -> {
+                used.add(id);
+                return pages.load(id);
+              });
           assertThat(tree.size()).isEqualTo(count);
           for (int i = 0; i < count; i++) {
             assertThat(tree.contains(tree.ranked().key(i))).isTrue();

@@ -168,11 +168,10 @@ class TreeMoveTest {
     PageSource pages = store.store.parts().pages.now(key, entry.elements().collection());
     TreeElements tree =
         ((TreeElements) entry.elements())
-            .from(
-                id -> {
-                  used.add(id);
-                  return pages.load(id);
-                });
+            .from(id -> {
+              used.add(id);
+              return pages.load(id);
+            });
     return IntStream.range(0, tree.size())
         .mapToObj(i -> new String(tree.key(i), StandardCharsets.US_ASCII))
         .collect(Collectors.toSet());

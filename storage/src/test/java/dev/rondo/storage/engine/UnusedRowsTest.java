@@ -48,11 +48,10 @@ class UnusedRowsTest {
   @Test
   void flushedRowsGiveWayAndStayReadableForTheUndo() {
     try (TestStore store = withOldRows()) {
-      store.exclusively(
-          rows -> {
-            rows.flushAndRetain(0, 0, TestStore.START_MILLIS << 16, 0);
-            return true;
-          });
+      store.exclusively(rows -> {
+        rows.flushAndRetain(0, 0, TestStore.START_MILLIS << 16, 0);
+        return true;
+      });
 
       assertActiveSessionsGetTheMemory(store);
 

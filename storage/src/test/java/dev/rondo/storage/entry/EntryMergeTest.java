@@ -133,11 +133,10 @@ class EntryMergeTest {
   private static String fields(Entry entry) {
     MapElements map = (MapElements) entry.shownElements();
     return IntStream.range(0, map.size())
-        .mapToObj(
-            i ->
-                new String(map.key(i), StandardCharsets.UTF_8)
-                    + "="
-                    + new String(HashFields.value(map.value(i)), StandardCharsets.UTF_8))
+        .mapToObj(i ->
+            new String(map.key(i), StandardCharsets.UTF_8)
+                + "="
+                + new String(HashFields.value(map.value(i)), StandardCharsets.UTF_8))
         .collect(Collectors.joining(" "));
   }
 

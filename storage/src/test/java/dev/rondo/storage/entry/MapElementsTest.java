@@ -130,10 +130,9 @@ class MapElementsTest {
   @Test
   void refusesKeysOutOfOrder() {
     SingleElement value = SingleElement.of(DOT, bytes(""));
-    assertThatThrownBy(
-            () ->
-                ArrayElements.decoded(
-                    new byte[][] {bytes("b"), bytes("a")}, new SingleElement[] {value, value}))
+    assertThatThrownBy(() ->
+            ArrayElements.decoded(
+                new byte[][] {bytes("b"), bytes("a")}, new SingleElement[] {value, value}))
         .isInstanceOf(StoreException.class);
   }
 

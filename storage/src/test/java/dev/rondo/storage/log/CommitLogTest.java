@@ -99,15 +99,14 @@ class CommitLogTest {
     StringBuilder all = new StringBuilder();
     try (CommitLog log = open()) {
       append(log, "before");
-      log.append(
-          frame -> {
-            all.setLength(0);
-            for (int i = 0; i < 500; i++) {
-              String part = i + text;
-              frame.room(part.length()).put(part.getBytes(StandardCharsets.US_ASCII));
-              all.append(part);
-            }
-          });
+      log.append(frame -> {
+        all.setLength(0);
+        for (int i = 0; i < 500; i++) {
+          String part = i + text;
+          frame.room(part.length()).put(part.getBytes(StandardCharsets.US_ASCII));
+          all.append(part);
+        }
+      });
       append(log, "behind");
     }
     open().close();

@@ -27,10 +27,9 @@ class LatchTest {
   @Test
   void threadsLoseNoneOfEachOthersChanges() {
     List<CompletableFuture<Void>> threads =
-        Stream.generate(
-                () ->
-                    CompletableFuture.runAsync(
-                        () -> counter.add(500_000), task -> new Thread(task).start()))
+        Stream.generate(() ->
+                CompletableFuture.runAsync(
+                    () -> counter.add(500_000), task -> new Thread(task).start()))
             .limit(4)
             .toList();
 

@@ -224,12 +224,10 @@ class RowMemoryTest {
   void keepsARowInUseWhileOthersPassThrough() {
     cache(key("hot"), 2000);
     keys("k", 30_000)
-        .forEach(
-            key -> {
-              cache(key, 2000);
-              assertThat(Objects.requireNonNull(memory.get(key("hot"), true)).serves(true))
-                  .isTrue();
-            });
+        .forEach(key -> {
+          cache(key, 2000);
+          assertThat(Objects.requireNonNull(memory.get(key("hot"), true)).serves(true)).isTrue();
+        });
   }
 
   @Test
@@ -356,16 +354,15 @@ class RowMemoryTest {
     List<Key> scanned =
         memory
             .generations()
-            .scan(
-                rows -> {
-                  List<Key> keys = new ArrayList<>();
-                  rows.seek(RowKey.encode(expected.get(0)), Slots.COUNT - 1);
-                  for (ChangedRows.Row row = rows.peek(); row != null; row = rows.peek()) {
-                    keys.add(RowKey.decode(ByteCursor.wrap(row.rowKey())));
-                    rows.advance();
-                  }
-                  return keys;
-                });
+            .scan(rows -> {
+              List<Key> keys = new ArrayList<>();
+              rows.seek(RowKey.encode(expected.get(0)), Slots.COUNT - 1);
+              for (ChangedRows.Row row = rows.peek(); row != null; row = rows.peek()) {
+                keys.add(RowKey.decode(ByteCursor.wrap(row.rowKey())));
+                rows.advance();
+              }
+              return keys;
+            });
 
     assertThat(scanned).isEqualTo(expected);
   }

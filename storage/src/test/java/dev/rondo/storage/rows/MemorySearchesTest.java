@@ -11,14 +11,13 @@ class MemorySearchesTest {
   /** How many of so many searches are made, each with this outcome. */
   private long made(int count, boolean hadAnswer) {
     return IntStream.range(0, count)
-        .filter(
-            i -> {
-              boolean made = searches.isWorthwhile();
-              if (made) {
-                searches.ended(hadAnswer);
-              }
-              return made;
-            })
+        .filter(i -> {
+          boolean made = searches.isWorthwhile();
+          if (made) {
+            searches.ended(hadAnswer);
+          }
+          return made;
+        })
         .count();
   }
 

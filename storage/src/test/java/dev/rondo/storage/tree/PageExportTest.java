@@ -20,11 +20,10 @@ class PageExportTest {
   private final PageExport export = new PageExport();
   private int requests;
   private final PageImport pages =
-      new PageImport(
-          (id, more, into) -> {
-            requests++;
-            into.add(export.pages(id, more));
-          });
+      new PageImport((id, more, into) -> {
+        requests++;
+        into.add(export.pages(id, more));
+      });
   private final PageTree remote = remote();
 
   private static byte[] key(int i) {

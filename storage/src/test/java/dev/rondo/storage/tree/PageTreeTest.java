@@ -135,11 +135,10 @@ class PageTreeTest {
       tree =
           tree.edit(
               edits.entrySet().stream()
-                  .map(
-                      edit ->
-                          edit.getValue().isEmpty()
-                              ? Edit.of(key(edit.getKey()), null)
-                              : put(edit.getKey(), edit.getValue()))
+                  .map(edit ->
+                      edit.getValue().isEmpty()
+                          ? Edit.of(key(edit.getKey()), null)
+                          : put(edit.getKey(), edit.getValue()))
                   .toList());
       model.putAll(edits);
       model.values().removeIf(String::isEmpty);

@@ -53,12 +53,11 @@ class HybridClockTest {
     Set<Long> readings = ConcurrentHashMap.newKeySet();
     IntStream.range(0, 8)
         .parallel()
-        .forEach(
-            thread -> {
-              for (int i = 0; i < 10_000; i++) {
-                assertThat(readings.add(clock.next())).isTrue();
-              }
-            });
+        .forEach(thread -> {
+          for (int i = 0; i < 10_000; i++) {
+            assertThat(readings.add(clock.next())).isTrue();
+          }
+        });
     assertThat(readings).hasSize(80_000);
   }
 }

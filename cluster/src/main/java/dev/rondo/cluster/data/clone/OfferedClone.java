@@ -73,20 +73,18 @@ final class OfferedClone implements CloneOffer.RangeReading {
     CompletableFuture<List<ElementRange>> answer = share(question, own);
     var unused =
         answer
-            .handle(
-                (answered, cause) -> {
-                  if (cause == null) {
-                    done.success(answered);
-                  } else {
-                    done.failure(cause);
-                  }
-                  return true;
-                })
-            .exceptionally(
-                bug -> {
-                  LOG.error("a range of a clone could not be delivered", bug);
-                  return false;
-                });
+            .handle((answered, cause) -> {
+              if (cause == null) {
+                done.success(answered);
+              } else {
+                done.failure(cause);
+              }
+              return true;
+            })
+            .exceptionally(bug -> {
+              LOG.error("a range of a clone could not be delivered", bug);
+              return false;
+            });
     if (answer == own) {
       make(
           asked,

@@ -72,15 +72,14 @@ final class ChangedKeys {
       T result, @Nullable RefusedException refusal, StoreTransaction.Rows rows) {
     Map<Key, Entry> written = new LinkedHashMap<>();
     Map<Key, EntryDelta> deltas = new LinkedHashMap<>();
-    changed.forEach(
-        (key, inOrder) -> {
-          Entry entry = rows.read(key);
-          if (entry != null) {
-            inOrder.ifPresent(known -> deltas.put(key, EntryDelta.joined(known)));
-            // a new large collection: its pages may be deleted before it is sent
-            written.put(key, inOrder.isPresent() ? entry : entry.inMemory());
-          }
-        });
+    changed.forEach((key, inOrder) -> {
+      Entry entry = rows.read(key);
+      if (entry != null) {
+        inOrder.ifPresent(known -> deltas.put(key, EntryDelta.joined(known)));
+        // a new large collection: its pages may be deleted before it is sent
+        written.put(key, inOrder.isPresent() ? entry : entry.inMemory());
+      }
+    });
     read.keySet().removeAll(written.keySet());
     return new AppliedTransaction<>(
         result, written, deltas, flushed, read, hasEffect, writeBacks, refusal);

@@ -83,17 +83,16 @@ public final class Merges {
     times.values().forEach(replica::observe);
     Function<RowTransaction.Attempt, Done> work =
         attempt -> {
-          times.forEach(
-              (database, time) -> {
-                if (time <= store.flushedUpTo(database)) {
-                  return;
-                }
-                if (mayEmpty.test(database)) {
-                  attempt.flush(database, time);
-                } else {
-                  attempt.noteFlush(database, time);
-                }
-              });
+          times.forEach((database, time) -> {
+            if (time <= store.flushedUpTo(database)) {
+              return;
+            }
+            if (mayEmpty.test(database)) {
+              attempt.flush(database, time);
+            } else {
+              attempt.noteFlush(database, time);
+            }
+          });
           return Done.DONE;
         };
     new RowTransaction<>(replica, null, work, 0, done).start();

@@ -117,19 +117,18 @@ final class RangeMerge {
     replica.stored(
         key,
         false,
-        this.<@Nullable Entry>then(
-            stored -> {
-              RowVersion version = Entry.versionOf(stored);
-              boolean isNearer = wanted.covers(version) && !compared.covers(version);
-              compared = version;
-              if (stored != null && hasAll(stored, wanted)) {
-                finish(false);
-              } else if (round > MAX_ROUNDS && !isNearer) {
-                fail(keepsChanging());
-              } else {
-                open(other, theirs -> own.open(then(mine -> compare(other, mine, theirs, round))));
-              }
-            }));
+        this.<@Nullable Entry>then(stored -> {
+          RowVersion version = Entry.versionOf(stored);
+          boolean isNearer = wanted.covers(version) && !compared.covers(version);
+          compared = version;
+          if (stored != null && hasAll(stored, wanted)) {
+            finish(false);
+          } else if (round > MAX_ROUNDS && !isNearer) {
+            fail(keepsChanging());
+          } else {
+            open(other, theirs -> own.open(then(mine -> compare(other, mine, theirs, round))));
+          }
+        }));
   }
 
   private void compare(RangeSource other, Entry mine, Entry theirs, int round) {
@@ -162,14 +161,13 @@ final class RangeMerge {
   private void apply(RangeDifference difference, Runnable again) {
     store.execute(
         difference::result,
-        then(
-            result -> {
-              if (result.elements().collection() == 0) {
-                install(result, again);
-              } else {
-                edit(difference, result, again);
-              }
-            }));
+        then(result -> {
+          if (result.elements().collection() == 0) {
+            install(result, again);
+          } else {
+            edit(difference, result, again);
+          }
+        }));
   }
 
   /** Changes the row's own tree. */
@@ -184,14 +182,13 @@ final class RangeMerge {
         .write(
             key,
             edit,
-            then(
-                fits -> {
-                  if (fits) {
-                    finish(true);
-                  } else {
-                    again.run();
-                  }
-                }));
+            then(fits -> {
+              if (fits) {
+                finish(true);
+              } else {
+                again.run();
+              }
+            }));
   }
 
   /** Replaces the row, unless it has seen a write meanwhile that the result lacks. */
@@ -211,13 +208,12 @@ final class RangeMerge {
         .write(
             key,
             merge,
-            then(
-                outcome -> {
-                  switch (outcome) {
-                    case CHANGED, UNCHANGED -> finish(EntryMerge.changed(outcome));
-                    case NEEDS_ELEMENTS, NEEDS_RANGES -> again.run();
-                  }
-                }));
+            then(outcome -> {
+              switch (outcome) {
+                case CHANGED, UNCHANGED -> finish(EntryMerge.changed(outcome));
+                case NEEDS_ELEMENTS, NEEDS_RANGES -> again.run();
+              }
+            }));
   }
 
   // The merge into a draft on the disk.
@@ -252,19 +248,18 @@ final class RangeMerge {
       fail(keepsChanging());
       return;
     }
-    seal(
-        () ->
-            install(
-                built,
-                () -> {
-                  if (round > 1) {
-                    // without a key lock, this node's clients would always be one write ahead
-                    locks = locks.isEmpty() ? Lists.map(replica.allLocks(), KeyLocks::open) : locks;
-                    // another merge may have held the key's lock in the previous round
-                    locks.forEach(lock -> lock.add(List.of(key)));
-                  }
-                  addToDraft(own, bytes -> attach(round + 1));
-                }));
+    seal(() ->
+        install(
+            built,
+            () -> {
+              if (round > 1) {
+                // without a key lock, this node's clients would always be one write ahead
+                locks = locks.isEmpty() ? Lists.map(replica.allLocks(), KeyLocks::open) : locks;
+                // another merge may have held the key's lock in the previous round
+                locks.forEach(lock -> lock.add(List.of(key)));
+              }
+              addToDraft(own, bytes -> attach(round + 1));
+            }));
   }
 
   private void seal(Runnable next) {
@@ -308,11 +303,10 @@ final class RangeMerge {
     source.close();
     source = copy;
     copy.open(
-        then(
-            entry -> {
-              replica.observe(entry.latestHybridTime());
-              next.accept(entry);
-            }));
+        then(entry -> {
+          replica.observe(entry.latestHybridTime());
+          next.accept(entry);
+        }));
   }
 
   /** Compares until the difference is complete or, without a draft, too large. */

@@ -59,12 +59,11 @@ final class UndoRemovals {
     removed.removeIf(edit.edits()::puts);
     if (edit.type() == DataType.HASH) {
       edit.edits()
-          .forEachPut(
-              (field, value) -> {
-                if (HashFields.expireAtMillis(value) != Entry.NO_EXPIRY) {
-                  removed.add(field);
-                }
-              });
+          .forEachPut((field, value) -> {
+            if (HashFields.expireAtMillis(value) != Entry.NO_EXPIRY) {
+              removed.add(field);
+            }
+          });
     }
     UndoNotes notes = before;
     for (int i = 0; i < removed.size() && !notes.isFull(); i++) {

@@ -56,15 +56,14 @@ final class EarlyRecords {
 
     /** Retries the deltas in order, and stops at the first that must still wait. */
     final Loop attempts =
-        new Loop(
-            loop -> {
-              for (Arrival next : deltas.values()) {
-                next.attempt();
-                if (!next.hasEnded()) {
-                  break;
-                }
-              }
-            });
+        new Loop(loop -> {
+          for (Arrival next : deltas.values()) {
+            next.attempt();
+            if (!next.hasEnded()) {
+              break;
+            }
+          }
+        });
   }
 
   /**

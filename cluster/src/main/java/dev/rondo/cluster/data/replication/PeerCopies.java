@@ -78,11 +78,10 @@ public final class PeerCopies implements OtherCopies {
     List<RangeSource> large = new ArrayList<>();
     answers
         .values()
-        .forEach(
-            (node, stored) ->
-                stored
-                    .filter(entry -> !entry.isLoaded())
-                    .ifPresent(offer -> large.add(client.copy(node, key))));
+        .forEach((node, stored) ->
+            stored
+                .filter(entry -> !entry.isLoaded())
+                .ifPresent(offer -> large.add(client.copy(node, key))));
     Collection<Optional<Entry>> copies = answers.values().values();
     Entry merged =
         copies.stream()

@@ -160,11 +160,10 @@ public final class ReplicaClient {
     }
     ReplyCallback.requireOk(reply.status());
     return Optional.ofNullable(reply.row())
-        .map(
-            row ->
-                kind == ReadKind.VERSION
-                    ? EntryCodec.decodeVersion(ByteCursor.wrap(row)).entry()
-                    : OfferCodec.decodeRowOrOffer(row));
+        .map(row ->
+            kind == ReadKind.VERSION
+                ? EntryCodec.decodeVersion(ByteCursor.wrap(row)).entry()
+                : OfferCodec.decodeRowOrOffer(row));
   }
 
   /** Merges an entry into a copy, on this node or another. */

@@ -256,14 +256,13 @@ public final class UnconfirmedKeys {
   /** The slots of which writes are in flight. */
   public BitSet slotsBeingWritten() {
     BitSet slots = new BitSet(Slots.COUNT);
-    byKey.forEach(
-        (key, progress) -> {
-          synchronized (progress) {
-            if (progress.openWrites > 0) {
-              slots.set(key.slot());
-            }
-          }
-        });
+    byKey.forEach((key, progress) -> {
+      synchronized (progress) {
+        if (progress.openWrites > 0) {
+          slots.set(key.slot());
+        }
+      }
+    });
     return slots;
   }
 

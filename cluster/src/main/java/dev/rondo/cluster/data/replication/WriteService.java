@@ -357,11 +357,10 @@ public final class WriteService {
           .mergeRestInto(
               local,
               known,
-              Completions.always(
-                  () -> {
-                    early.merged(row.key());
-                    local.merges().merge(row.key(), delta, this);
-                  }));
+              Completions.always(() -> {
+                early.merged(row.key());
+                local.merges().merge(row.key(), delta, this);
+              }));
     }
 
     @Override

@@ -44,10 +44,8 @@ public final class FlushRings {
         store.flushedRows().retention().coverage().stream().map(Retention.Coverage::epoch).toList();
     List<Ring> kept =
         Stream.concat(rings.stream(), Stream.of(former))
-            .filter(
-                ring ->
-                    needed.contains(ring.epoch())
-                        && ring.identity().isSameCluster(former.identity()))
+            .filter(ring ->
+                needed.contains(ring.epoch()) && ring.identity().isSameCluster(former.identity()))
             .toList();
     if (!kept.equals(rings)) {
       rings = kept;

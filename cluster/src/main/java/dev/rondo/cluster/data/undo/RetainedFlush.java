@@ -29,15 +29,14 @@ public record RetainedFlush(
     Retention retention = rows.retention();
     return byTime(
         retention.flushed().stream()
-            .map(
-                each ->
-                    new RetainedFlush(
-                        each.time(),
-                        LocalCopy.latestFlush(store, retention, each.database()),
-                        1L << each.database(),
-                        rows.keys(each),
-                        rows.bytes(each),
-                        rows.expiresMillis(each.time()))));
+            .map(each ->
+                new RetainedFlush(
+                    each.time(),
+                    LocalCopy.latestFlush(store, retention, each.database()),
+                    1L << each.database(),
+                    rows.keys(each),
+                    rows.bytes(each),
+                    rows.expiresMillis(each.time()))));
   }
 
   /**

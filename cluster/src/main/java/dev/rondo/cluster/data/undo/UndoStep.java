@@ -101,10 +101,8 @@ final class UndoStep {
     ofReplicas.keySet().retainAll(atFlush);
     long complete =
         ofReplicas.values().stream()
-            .filter(
-                chunk ->
-                    atFlush.equals(
-                        chunk.isComplete() ? sources.replicas() : chunk.formerReplicas()))
+            .filter(chunk ->
+                atFlush.equals(chunk.isComplete() ? sources.replicas() : chunk.formerReplicas()))
             .count();
     int replicas = atFlush.size();
     if (2 * complete > replicas) {
@@ -146,12 +144,11 @@ final class UndoStep {
   private void merge(Map<NodeId, Chunk> chunks) {
     long end = chunks.values().stream().mapToLong(Chunk::nextCursor).min().orElseThrow();
     Map<Key, KeyUndo> byKey = new TreeMap<>(RowKey.ORDER);
-    chunks.forEach(
-        (node, chunk) -> {
-          for (FlushedCopy.Version row : chunk.rows()) {
-            byKey.computeIfAbsent(row.name().key(), this::undoOf).add(node, row);
-          }
-        });
+    chunks.forEach((node, chunk) -> {
+      for (FlushedCopy.Version row : chunk.rows()) {
+        byKey.computeIfAbsent(row.name().key(), this::undoOf).add(node, row);
+      }
+    });
     List<KeyUndo> keys = new ArrayList<>();
     long bytes = 0;
     for (Map.Entry<Key, KeyUndo> each : byKey.entrySet()) {

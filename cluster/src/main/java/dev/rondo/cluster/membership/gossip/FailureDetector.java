@@ -113,12 +113,11 @@ final class FailureDetector {
   /** All suspicions in the order of ids, or as many as fit into a report. */
   List<Suspicion> suspicions() {
     List<Suspicion> suspicions = new ArrayList<>();
-    watches.forEach(
-        (id, watch) -> {
-          if (watch.suspected && suspicions.size() < Report.MAX_SUSPICIONS) {
-            suspicions.add(new Suspicion(id, watch.incarnation));
-          }
-        });
+    watches.forEach((id, watch) -> {
+      if (watch.suspected && suspicions.size() < Report.MAX_SUSPICIONS) {
+        suspicions.add(new Suspicion(id, watch.incarnation));
+      }
+    });
     return suspicions;
   }
 

@@ -57,12 +57,11 @@ final class PeerChoice {
     List<NodeAddress> chosen = new ArrayList<>(neighbours());
     long index = table.self().member().id().actor() + turn++;
     trustedByRegion()
-        .forEach(
-            (region, members) -> {
-              if (!region.equals(ownRegion())) {
-                chosen.add(members.get(Math.floorMod(index, members.size())));
-              }
-            });
+        .forEach((region, members) -> {
+          if (!region.equals(ownRegion())) {
+            chosen.add(members.get(Math.floorMod(index, members.size())));
+          }
+        });
     return chosen;
   }
 

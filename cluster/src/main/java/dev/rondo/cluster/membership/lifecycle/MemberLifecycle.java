@@ -231,10 +231,9 @@ public final class MemberLifecycle {
   private static boolean isChanging(Situation now, Topology topology) {
     return topology.plan() != null
         || now.members().live().stream()
-            .anyMatch(
-                member ->
-                    member.state() == MemberState.JOINING
-                        && topology.ring().hasRoomFor(RingKeeper.ringNode(member)));
+            .anyMatch(member ->
+                member.state() == MemberState.JOINING
+                    && topology.ring().hasRoomFor(RingKeeper.ringNode(member)));
   }
 
   /** Whether the ring has this node, or a plan gives it slots and it has fetched their rows. */

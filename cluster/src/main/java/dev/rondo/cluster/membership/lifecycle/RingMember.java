@@ -198,13 +198,9 @@ public final class RingMember {
 
   private void topologyChanged(@Nullable Topology before, Topology after) {
     node.leases()
-        .ringChanged(
-            slot ->
-                before == null
-                    || !before
-                        .ring()
-                        .preferenceList(slot)
-                        .equals(after.ring().preferenceList(slot)));
+        .ringChanged(slot ->
+            before == null
+                || !before.ring().preferenceList(slot).equals(after.ring().preferenceList(slot)));
     String here = after.ring().node(self).map(RingNode::dataCentre).orElse("");
     Regions old = Regions.of(before == null ? null : before.ring(), here);
     Regions present = Regions.of(after.ring(), here);

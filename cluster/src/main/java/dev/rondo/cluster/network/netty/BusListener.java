@@ -158,12 +158,11 @@ public final class BusListener implements AutoCloseable {
     private void moveToGossipLoop() {
       channel
           .deregister()
-          .addListener(
-              left -> {
-                if (channel.isOpen()) {
-                  gossipLoop.register(channel).addListener(this::moved);
-                }
-              });
+          .addListener(left -> {
+            if (channel.isOpen()) {
+              gossipLoop.register(channel).addListener(this::moved);
+            }
+          });
     }
 
     private void moved(Future<? super Void> registered) {

@@ -191,12 +191,11 @@ final class Link implements Wire.Owner {
 
   /** Connects, unless that was done or tried just now. */
   void connectSoon() {
-    runOnLoop(
-        () -> {
-          if (phase == Phase.IDLE && mayConnect()) {
-            connect();
-          }
-        });
+    runOnLoop(() -> {
+      if (phase == Phase.IDLE && mayConnect()) {
+        connect();
+      }
+    });
   }
 
   private void connect() {
@@ -240,13 +239,12 @@ final class Link implements Wire.Owner {
                 })
             .connect(found);
     channel = connecting.channel();
-    connecting.addListener(
-        done -> {
-          if (!done.isSuccess()) {
-            contact = null;
-            attemptFailed(String.valueOf(done.cause().getMessage()));
-          }
-        });
+    connecting.addListener(done -> {
+      if (!done.isSuccess()) {
+        contact = null;
+        attemptFailed(String.valueOf(done.cause().getMessage()));
+      }
+    });
   }
 
   private void prepare(Channel made) {
@@ -395,14 +393,13 @@ final class Link implements Wire.Owner {
 
   /** Closes the connection if there is one; the next message starts another. */
   void reset() {
-    runOnLoop(
-        () -> {
-          Channel open = channel;
-          if (open != null && phase == Phase.OPEN) {
-            isReset = true;
-            Sockets.abort(open);
-          }
-        });
+    runOnLoop(() -> {
+      Channel open = channel;
+      if (open != null && phase == Phase.OPEN) {
+        isReset = true;
+        Sockets.abort(open);
+      }
+    });
   }
 
   /** Closes permanently, after waiting messages were sent if there is a connection. */
@@ -431,12 +428,11 @@ final class Link implements Wire.Owner {
 
   /** Closes permanently and at once. */
   void closeNow() {
-    runOnLoop(
-        () -> {
-          phase = Phase.CLOSED;
-          if (channel != null) {
-            var unused = channel.close();
-          }
-        });
+    runOnLoop(() -> {
+      phase = Phase.CLOSED;
+      if (channel != null) {
+        var unused = channel.close();
+      }
+    });
   }
 }

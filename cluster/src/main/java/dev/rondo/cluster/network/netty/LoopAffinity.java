@@ -131,17 +131,16 @@ public final class LoopAffinity implements Executor {
     EventLoop old = channel.eventLoop();
     channel
         .deregister()
-        .addListener(
-            left -> {
-              // Netty deregisters in a later task, so requests may have arrived meanwhile.
-              if (isSettled.getAsBoolean() && hasSentAll()) {
-                loop = null;
-                old.execute(
-                    () -> register(assigned, ended)); // behind Netty's own tasks for the channel
-              } else {
-                register(old, ended); // at once, because an unregistered channel cannot write
-              }
-            });
+        .addListener(left -> {
+          // Netty deregisters in a later task, so requests may have arrived meanwhile.
+          if (isSettled.getAsBoolean() && hasSentAll()) {
+            loop = null;
+            old.execute(
+                () -> register(assigned, ended)); // behind Netty's own tasks for the channel
+          } else {
+            register(old, ended); // at once, because an unregistered channel cannot write
+          }
+        });
   }
 
   private boolean hasSentAll() {

@@ -393,12 +393,11 @@ public final class Requests {
 
   /** Ends the requests to a node up to an id, because their connection was closed. */
   public void abandoned(NodeId node, long lastId) {
-    pending.forEach(
-        (id, request) -> {
-          if (id <= lastId && request.node.equals(node)) {
-            fail(id, Failure.BROKEN);
-          }
-        });
+    pending.forEach((id, request) -> {
+      if (id <= lastId && request.node.equals(node)) {
+        fail(id, Failure.BROKEN);
+      }
+    });
   }
 
   /**
@@ -413,19 +412,18 @@ public final class Requests {
 
     List<Outcome> slow = new ArrayList<>();
     List<Pending> again = new ArrayList<>();
-    pending.forEach(
-        (id, request) -> {
-          askForTicks(request);
-          if (now - request.deadlineNanos >= 0) {
-            fail(id, Failure.LATE);
-          } else if (request.unsent) {
-            again.add(request);
-          } else if (request.slowNanos != NEVER && now - request.slowNanos >= 0) {
-            request.slowNanos = NEVER;
-            peer(request.node).overdue = true;
-            slow.add(request.outcome);
-          }
-        });
+    pending.forEach((id, request) -> {
+      askForTicks(request);
+      if (now - request.deadlineNanos >= 0) {
+        fail(id, Failure.LATE);
+      } else if (request.unsent) {
+        again.add(request);
+      } else if (request.slowNanos != NEVER && now - request.slowNanos >= 0) {
+        request.slowNanos = NEVER;
+        peer(request.node).overdue = true;
+        slow.add(request.outcome);
+      }
+    });
     slow.forEach(Outcome::slow);
     sendAgain(again);
   }

@@ -86,11 +86,10 @@ public final class RelayRoutes {
       paths.follow(view);
       watches
           .entrySet()
-          .removeIf(
-              each ->
-                  view.member(each.getKey()) == null
-                      || (!each.getValue().path.equals(each.getKey())
-                          && !paths.isRelayed(each.getKey())));
+          .removeIf(each ->
+              view.member(each.getKey()) == null
+                  || (!each.getValue().path.equals(each.getKey())
+                      && !paths.isRelayed(each.getKey())));
       for (Member member : view.members()) {
         if (!member.id().equals(self)) {
           check(member, view, actions);

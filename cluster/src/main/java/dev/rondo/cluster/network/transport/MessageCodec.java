@@ -81,10 +81,8 @@ public final class MessageCodec {
         allowed.stream()
             .filter(kind -> kind.number() == number)
             .findAny()
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "request " + number + " cannot be inside this one"))
+            .orElseThrow(() ->
+                new IllegalArgumentException("request " + number + " cannot be inside this one"))
             .reader()
             .apply(in);
     if (request.id() != id) {

@@ -356,11 +356,10 @@ public final class Leases implements SlotLeases {
     isCommitting = true;
     try {
       Store.Commit commit =
-          store.commit(
-              failure -> {
-                hasFailed = failure != null;
-                isCommitting = false;
-              });
+          store.commit(failure -> {
+            hasFailed = failure != null;
+            isCommitting = false;
+          });
       if (commit == Store.Commit.DONE) {
         isCommitting = false;
       }
@@ -449,13 +448,12 @@ public final class Leases implements SlotLeases {
     }
     renewals.keepOnly(openRequests.keySet());
     List<Runnable> sending = new ArrayList<>();
-    openRequests.forEach(
-        (node, runs) -> {
-          Renewals.Series series =
-              renewals.next(node, incarnation.getAsLong(), round.lease().number(), runs, terms);
-          long answered = states.lastAnswered(node);
-          sending.add(() -> request(node, series, round, answered));
-        });
+    openRequests.forEach((node, runs) -> {
+      Renewals.Series series =
+          renewals.next(node, incarnation.getAsLong(), round.lease().number(), runs, terms);
+      long answered = states.lastAnswered(node);
+      sending.add(() -> request(node, series, round, answered));
+    });
     return sending;
   }
 
@@ -476,13 +474,12 @@ public final class Leases implements SlotLeases {
     }
     asked.clear();
     Map<NodeId, byte[]> encoded = new HashMap<>();
-    byNode.forEach(
-        (node, subset) -> {
-          encoded.put(node, SlotRuns.encode(subset));
-          if (!subset.isEmpty()) {
-            asked.add(node);
-          }
-        });
+    byNode.forEach((node, subset) -> {
+      encoded.put(node, SlotRuns.encode(subset));
+      if (!subset.isEmpty()) {
+        asked.add(node);
+      }
+    });
     return encoded;
   }
 

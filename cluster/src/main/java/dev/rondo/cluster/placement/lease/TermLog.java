@@ -56,10 +56,9 @@ final class TermLog {
     slots.stream()
         .filter(slot -> lastTerms[slot] > term)
         .findFirst()
-        .ifPresent(
-            slot ->
-                Invariants.violated(
-                    "the term of slot %d falls from %d to %d", slot, lastTerms[slot], term));
+        .ifPresent(slot ->
+            Invariants.violated(
+                "the term of slot %d falls from %d to %d", slot, lastTerms[slot], term));
     slots.stream().forEach(slot -> lastTerms[slot] = term);
   }
 

@@ -140,14 +140,13 @@ record RunFetch(
     try {
       Commit commit =
           node.store()
-              .commit(
-                  failure -> {
-                    if (failure == null) {
-                      done.run();
-                    } else {
-                      retry(this::sync);
-                    }
-                  });
+              .commit(failure -> {
+                if (failure == null) {
+                  done.run();
+                } else {
+                  retry(this::sync);
+                }
+              });
       if (commit == Commit.DONE) {
         done.run();
       }

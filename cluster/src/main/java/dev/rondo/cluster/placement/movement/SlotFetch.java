@@ -106,11 +106,10 @@ final class SlotFetch {
     for (Movement gain : gains) {
       senders(gain).stream()
           .filter(dependencies.state()::isNear)
-          .forEach(
-              node ->
-                  slots
-                      .computeIfAbsent(node, first -> new BitSet())
-                      .set(gain.firstSlot(), gain.lastSlot() + 1));
+          .forEach(node ->
+              slots
+                  .computeIfAbsent(node, first -> new BitSet())
+                  .set(gain.firstSlot(), gain.lastSlot() + 1));
     }
     return slots;
   }

@@ -84,9 +84,8 @@ public final class Donors {
     Predicate<NodeId> isKnown = node -> other.contains(node) || ofOther.stepOf(node) > 0;
     return new Donors(
         entries.stream()
-            .filter(
-                entry ->
-                    !entry.hasEnded() || (entry.step == FORGOTTEN && !isKnown.test(entry.node)))
+            .filter(entry ->
+                !entry.hasEnded() || (entry.step == FORGOTTEN && !isKnown.test(entry.node)))
             .toList());
   }
 

@@ -155,10 +155,9 @@ public final class Ring {
   @SuppressWarnings({"unchecked", "rawtypes"}) // generic arrays cannot be created
   private List<NodeId>[] onePreference() {
     whyNotTogether(nodes, replicas)
-        .ifPresent(
-            reason -> {
-              throw new IllegalArgumentException(reason);
-            });
+        .ifPresent(reason -> {
+          throw new IllegalArgumentException(reason);
+        });
     List<NodeId>[] result = new List[owners.length];
     Arrays.fill(result, nodes.stream().map(RingNode::id).toList());
     return result;
@@ -347,12 +346,11 @@ public final class Ring {
   private Ring with(Substitution substitution) {
     List<RingNode> renamed =
         nodes.stream()
-            .map(
-                node ->
-                    node.id().equals(substitution.lost())
-                        ? new RingNode(
-                            substitution.fresh(), node.weight(), node.rack(), node.dataCentre())
-                        : node)
+            .map(node ->
+                node.id().equals(substitution.lost())
+                    ? new RingNode(
+                        substitution.fresh(), node.weight(), node.rack(), node.dataCentre())
+                    : node)
             .toList();
     return withSameOwners(keepsTogether, renamed);
   }

@@ -230,10 +230,9 @@ public final class PlanDriver {
       // if this task is dropped, the next tick advances
       rings
           .fileThread()
-          .execute(
-              () -> {
-                var unused = advance(topology);
-              });
+          .execute(() -> {
+            var unused = advance(topology);
+          });
     }
     hurry(topology);
   }

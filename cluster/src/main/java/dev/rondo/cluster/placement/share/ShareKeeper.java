@@ -97,10 +97,8 @@ public final class ShareKeeper {
   /** A brief suspicion of the other nodes must not end the warm-up, so a suspect still counts. */
   private static boolean hasWarmerPeer(MembershipView view) {
     return view.members().stream()
-        .anyMatch(
-            peer ->
-                view.status(peer.id()) != MembershipView.Status.DOWN
-                    && isWarmer(peer, view.self()));
+        .anyMatch(peer ->
+            view.status(peer.id()) != MembershipView.Status.DOWN && isWarmer(peer, view.self()));
   }
 
   /** An incarnation is about the time of the start. A wrong clock costs only the warm-up. */

@@ -266,11 +266,10 @@ public final class AntiEntropy {
   }
 
   private void round(Pass current, SlotRange range) {
-    promises.obtain(
-        promisedUpTo -> {
-          RangeRound round = new RangeRound(parts, purge, range, new Goal(promisedUpTo, true));
-          round.run(() -> ended(current, round));
-        });
+    promises.obtain(promisedUpTo -> {
+      RangeRound round = new RangeRound(parts, purge, range, new Goal(promisedUpTo, true));
+      round.run(() -> ended(current, round));
+    });
   }
 
   private void settleIfWorthwhile(SlotRange range) {
@@ -296,11 +295,10 @@ public final class AntiEntropy {
       return;
     }
     RangeRound round = new RangeRound(parts, purge, range, new Goal(promisedUpTo, false));
-    round.run(
-        () -> {
-          count(round);
-          goOn();
-        });
+    round.run(() -> {
+      count(round);
+      goOn();
+    });
   }
 
   private void count(RangeRound round) {

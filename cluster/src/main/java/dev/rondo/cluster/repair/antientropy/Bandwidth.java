@@ -106,10 +106,9 @@ public final class Bandwidth {
     } else if (account.isDue()) {
       task.run();
     } else {
-      account.whenDue(
-          () -> {
-            var unused = scheduler.schedule(0, task);
-          });
+      account.whenDue(() -> {
+        var unused = scheduler.schedule(0, task);
+      });
     }
   }
 

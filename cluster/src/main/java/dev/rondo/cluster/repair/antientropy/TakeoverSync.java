@@ -89,23 +89,21 @@ public final class TakeoverSync {
     synchronized (this) {
       syncsInFlight = slotsOfPeers.size();
     }
-    slotsOfPeers.forEach(
-        (peer, slots) -> {
-          if (state.region() == 0) {
-            sync.forPlan(peer, slots, bandwidth, result -> synced(result.slots(), progress));
-          } else {
-            sync.forRegion(peer, slots, bandwidth, result -> synced(result.slots(), progress));
-          }
-        });
+    slotsOfPeers.forEach((peer, slots) -> {
+      if (state.region() == 0) {
+        sync.forPlan(peer, slots, bandwidth, result -> synced(result.slots(), progress));
+      } else {
+        sync.forRegion(peer, slots, bandwidth, result -> synced(result.slots(), progress));
+      }
+    });
   }
 
   private synchronized void synced(BitSet slots, Map<Integer, Progress> progress) {
     syncsInFlight--;
-    progress.forEach(
-        (slot, each) -> {
-          if (slots.get(slot) && --each.missing == 0) {
-            syncedTerms.set(slot, each.term);
-          }
-        });
+    progress.forEach((slot, each) -> {
+      if (slots.get(slot) && --each.missing == 0) {
+        syncedTerms.set(slot, each.term);
+      }
+    });
   }
 }

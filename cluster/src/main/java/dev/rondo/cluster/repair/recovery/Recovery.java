@@ -302,10 +302,9 @@ public final class Recovery {
         merge.answered(now() + uses.drainMillis());
         if (mayMerge && merge.tryBegin(now())) {
           PullRule rule = ruleFor(member);
-          steps.add(
-              () ->
-                  uses.sync()
-                      .forRecovery(member, missing, rule, result -> ended(merge, result.slots())));
+          steps.add(() ->
+              uses.sync()
+                  .forRecovery(member, missing, rule, result -> ended(merge, result.slots())));
         }
       }
     }

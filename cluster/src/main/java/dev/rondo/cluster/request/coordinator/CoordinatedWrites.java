@@ -356,15 +356,14 @@ public final class CoordinatedWrites {
     return new Completion<>() {
       @Override
       public void success(AppliedTransaction<T> applied) {
-        open.forEach(
-            (key, each) -> {
-              Entry entry = applied.written().get(key);
-              if (entry == null) {
-                each.end(false);
-              } else {
-                each.applied(entry.version());
-              }
-            });
+        open.forEach((key, each) -> {
+          Entry entry = applied.written().get(key);
+          if (entry == null) {
+            each.end(false);
+          } else {
+            each.applied(entry.version());
+          }
+        });
         replicateAll(request, lease, applied, open, failedCommits, done);
         if (applied.hasEffect()) {
           sent.run();

@@ -158,15 +158,14 @@ public final class Replication {
     if (loop == Iterations.NO_LOOP) {
       // a graceful shutdown must see the write before it has a group
       PendingWrites.PendingWrite handOver = deliveries.begin(state.epoch());
-      iterations.execute(
-          () -> {
-            if (client.local().store().failedCommits() == failedCommits) {
-              replicate(write, failedCommits);
-            } else {
-              write.giveUp();
-            }
-            handOver.end();
-          });
+      iterations.execute(() -> {
+        if (client.local().store().failedCommits() == failedCommits) {
+          replicate(write, failedCommits);
+        } else {
+          write.giveUp();
+        }
+        handOver.end();
+      });
       return;
     }
     Outbox outbox = outboxes[loop];

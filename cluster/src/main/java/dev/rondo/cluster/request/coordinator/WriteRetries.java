@@ -176,12 +176,11 @@ public final class WriteRetries {
 
     private void awaitTurn(WriteOrder.Turn awaited, @Nullable Lease lease) {
       AtomicBoolean isDecided = new AtomicBoolean();
-      awaited.whenDue(
-          () -> {
-            if (isDecided.compareAndSet(false, true)) {
-              attempt.run(request, lease, this);
-            }
-          });
+      awaited.whenDue(() -> {
+        if (isDecided.compareAndSet(false, true)) {
+          attempt.run(request, lease, this);
+        }
+      });
       if (!isDecided.get()) {
         timers.later(
             MAX_TURN_MILLIS,

@@ -127,12 +127,11 @@ final class CommandOutbox {
    */
   private void send() {
     List<CommandBatch> leaving = new ArrayList<>(batches);
-    open.forEach(
-        (node, batcher) -> {
-          while (batcher.hasNext()) {
-            leaving.add(batchOf.apply(node, batcher.next()));
-          }
-        });
+    open.forEach((node, batcher) -> {
+      while (batcher.hasNext()) {
+        leaving.add(batchOf.apply(node, batcher.next()));
+      }
+    });
     awaited.clear();
     for (CommandBatch batch : leaving) {
       if (commands >= MIN_AWAITED && batch.isQuick()) {

@@ -197,13 +197,11 @@ final class ScratchKey {
     }
     ElementEdits earlier = contents instanceof Change.Edit own ? own.edits() : new ElementEdits();
     edit.edits()
-        .forEachPut(
-            (field, value) -> {
-              byte[] old = earlier.puts(field) ? null : fields.get(field);
-              long end = old == null ? Entry.NO_EXPIRY : HashFields.expireAtMillis(old);
-              validUntilMillis =
-                  end < nowMillis ? validUntilMillis : Math.min(validUntilMillis, end);
-            });
+        .forEachPut((field, value) -> {
+          byte[] old = earlier.puts(field) ? null : fields.get(field);
+          long end = old == null ? Entry.NO_EXPIRY : HashFields.expireAtMillis(old);
+          validUntilMillis = end < nowMillis ? validUntilMillis : Math.min(validUntilMillis, end);
+        });
   }
 
   /**

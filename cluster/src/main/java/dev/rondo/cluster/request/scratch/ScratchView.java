@@ -404,12 +404,11 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
     int there = outside(database);
     flushed.add(there);
     added.remove(there);
-    keys.forEach(
-        (key, copy) -> {
-          if (key.database() == there) {
-            copy.flushed();
-          }
-        });
+    keys.forEach((key, copy) -> {
+      if (key.database() == there) {
+        copy.flushed();
+      }
+    });
   }
 
   @Override
@@ -452,14 +451,13 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
       }
     }
     if (chunk.nextCursor() == ScanChunk.END) {
-      keys.forEach(
-          (key, copy) -> {
-            Entry entry = copy.entry();
-            boolean isNew = isFlushed || !copy.existed();
-            if (entry != null && isNew && key.database() == there) {
-              rows.add(new ScanChunk.Row(key.inDatabase(database), entry));
-            }
-          });
+      keys.forEach((key, copy) -> {
+        Entry entry = copy.entry();
+        boolean isNew = isFlushed || !copy.existed();
+        if (entry != null && isNew && key.database() == there) {
+          rows.add(new ScanChunk.Row(key.inDatabase(database), entry));
+        }
+      });
     }
     return new ScanChunk(chunk.nextCursor(), rows);
   }

@@ -74,10 +74,8 @@ final class AttemptTime {
     boolean wasOvertaken = used.stream().anyMatch(key -> key.validUntilMillis() < nowMillis);
     boolean mayRecur =
         used.stream()
-            .anyMatch(
-                key ->
-                    key.validUntilMillis() >= nowMillis
-                        && key.validUntilMillis() != Entry.NO_EXPIRY);
+            .anyMatch(key ->
+                key.validUntilMillis() >= nowMillis && key.validUntilMillis() != Entry.NO_EXPIRY);
     if (hasWaited || !wasOvertaken || !mayRecur) {
       return leadMillis;
     }

@@ -146,14 +146,13 @@ final class Committer {
       case ONE_BATCH ->
           result
               .time()
-              .whenDue(
-                  () ->
-                      directWrites(result, level)
-                          .together(
-                              used,
-                              leases == CommitMode.Leases.MISSING && fitsRecord,
-                              Fence.NONE,
-                              done));
+              .whenDue(() ->
+                  directWrites(result, level)
+                      .together(
+                          used,
+                          leases == CommitMode.Leases.MISSING && fitsRecord,
+                          Fence.NONE,
+                          done));
       case NON_ATOMIC -> result.time().whenDue(() -> writeOneByOne(result, used, level, done));
       case TOO_LARGE ->
           done.failure(
@@ -168,25 +167,23 @@ final class Committer {
   private void commitInTwoPhases(
       Result result, List<UsedKey> used, Level level, Fence fence, Completion<Done> done) {
     Completion<Done> ended = Completions.after(open::end, done);
-    open.begin(
-        () -> {
-          Commit commit =
-              new Commit(state, local, leaseholders, tables, resolver, result, level, used);
-          commit.decide(
-              fence,
-              Completions.then(
-                  ended,
-                  committed -> {
-                    counts.commits.increment();
-                    result.attempt().client.endTurn();
-                    if (!commit.needsMoreThanAMajority() && mayReplyAtCommit(result, used)) {
-                      applyInBackground(result.attempt(), commit);
-                      done.success(Done.DONE);
-                    } else {
-                      commit.apply(ended);
-                    }
-                  }));
-        });
+    open.begin(() -> {
+      Commit commit = new Commit(state, local, leaseholders, tables, resolver, result, level, used);
+      commit.decide(
+          fence,
+          Completions.then(
+              ended,
+              committed -> {
+                counts.commits.increment();
+                result.attempt().client.endTurn();
+                if (!commit.needsMoreThanAMajority() && mayReplyAtCommit(result, used)) {
+                  applyInBackground(result.attempt(), commit);
+                  done.success(Done.DONE);
+                } else {
+                  commit.apply(ended);
+                }
+              }));
+    });
   }
 
   /**
@@ -211,12 +208,11 @@ final class Committer {
     long number = effects.begin();
     attempt.retain();
     commit.apply(
-        Completions.always(
-            () -> {
-              attempt.close();
-              open.end();
-              effects.end(number);
-            }));
+        Completions.always(() -> {
+          attempt.close();
+          open.end();
+          effects.end(number);
+        }));
   }
 
   private void writeOneByOne(

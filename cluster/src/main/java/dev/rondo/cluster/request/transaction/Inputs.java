@@ -272,18 +272,16 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
 
   private PageImport importOf(NodeId leaseholder, Key key) {
     attempt.holds(leaseholder, List.of(key));
-    return new PageImport(
-        (id, more, into) -> {
-          MapElements.requireFitsMemory(into.bytes());
-          host.awaitPages(
-              stopping(
-                  done ->
-                      leaseholders.ask(
-                          leaseholder,
-                          new LeaseholderRequest.Pages(attempt.lockOwner, key, id, more),
-                          TransactionClient.NONE,
-                          Completions.attempt(done, reply -> addPages(reply, into)))));
-        });
+    return new PageImport((id, more, into) -> {
+      MapElements.requireFitsMemory(into.bytes());
+      host.awaitPages(
+          stopping(done ->
+              leaseholders.ask(
+                  leaseholder,
+                  new LeaseholderRequest.Pages(attempt.lockOwner, key, id, more),
+                  TransactionClient.NONE,
+                  Completions.attempt(done, reply -> addPages(reply, into)))));
+    });
   }
 
   private static Done addPages(LeaseholderReply reply, PageImport into) {
@@ -363,12 +361,11 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
     Set<Key> wanted = new LinkedHashSet<>(List.of(key));
     Input own = inputs.get(key);
     if (own != null && own.row != null) {
-      inputs.forEach(
-          (other, input) -> {
-            if (hasLoaded && way.keepsRows() && input.row != null && isUnloaded(input.row)) {
-              wanted.add(other);
-            }
-          });
+      inputs.forEach((other, input) -> {
+        if (hasLoaded && way.keepsRows() && input.row != null && isUnloaded(input.row)) {
+          wanted.add(other);
+        }
+      });
       hasLoaded = true;
     }
     return List.copyOf(wanted);
@@ -439,10 +436,9 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   /** The versions of all keys that were read, without their expiries. */
   synchronized List<UsedKey> versions() {
     return inputs.entrySet().stream()
-        .map(
-            each ->
-                new UsedKey(
-                    each.getKey(), each.getValue().version.changes(), Entry.NO_EXPIRY, List.of()))
+        .map(each ->
+            new UsedKey(
+                each.getKey(), each.getValue().version.changes(), Entry.NO_EXPIRY, List.of()))
         .toList();
   }
 

@@ -232,13 +232,12 @@ final class LeaseholderCodec {
     out.u8(counts ? code | HAS_INCREMENTS : code).u8(type.code());
     List<byte[]> removed = Lists.filter(edits.keys(), edits::removes);
     out.list(removed, out::bytes).varint(edits.size() - removed.size());
-    edits.forEachPut(
-        (key, value) -> {
-          out.bytes(key).bytes(value);
-          if (counts) {
-            write(edits.incrementOf(key), out);
-          }
-        });
+    edits.forEachPut((key, value) -> {
+      out.bytes(key).bytes(value);
+      if (counts) {
+        write(edits.incrementOf(key), out);
+      }
+    });
     return out;
   }
 

@@ -133,14 +133,12 @@ final class OpenIntents {
   void tick(long nowNanos, long earlyNanos, KeyLocks locks) {
     List<Runnable> late = new ArrayList<>(0);
     synchronized (this) {
-      awaited.forEach(
-          (place, waiters) -> {
-            boolean isLarge = locks.hasLargeLock(place.key());
-            long dueNanos = isLarge ? nowNanos + earlyNanos : nowNanos;
-            waiters.removeIf(
-                waiter ->
-                    dueNanos - waiter.deadlineNanos() >= 0 && late.add(() -> waiter.fail(isLarge)));
-          });
+      awaited.forEach((place, waiters) -> {
+        boolean isLarge = locks.hasLargeLock(place.key());
+        long dueNanos = isLarge ? nowNanos + earlyNanos : nowNanos;
+        waiters.removeIf(waiter ->
+            dueNanos - waiter.deadlineNanos() >= 0 && late.add(() -> waiter.fail(isLarge)));
+      });
     }
     late.forEach(Runnable::run);
   }

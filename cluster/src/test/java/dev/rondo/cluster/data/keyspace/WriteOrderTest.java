@@ -31,11 +31,10 @@ class WriteOrderTest {
     for (int i = 0; i < 50_000; i++) {
       int number = i;
       WriteOrder.Turn turn = order.next();
-      turn.whenDue(
-          () -> {
-            log.add(number);
-            turn.end();
-          });
+      turn.whenDue(() -> {
+        log.add(number);
+        turn.end();
+      });
     }
     first.end();
     assertThat(log.subList(0, 50_000)).isSorted().doesNotContain(-1);

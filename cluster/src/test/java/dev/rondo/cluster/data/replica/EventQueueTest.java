@@ -13,10 +13,9 @@ class EventQueueTest {
 
   @Test
   void aFailedPublicationHarmsNoOther() {
-    queue.add(
-        () -> {
-          throw new RejectedExecutionException("the subscriber's event loop has stopped");
-        });
+    queue.add(() -> {
+      throw new RejectedExecutionException("the subscriber's event loop has stopped");
+    });
     queue.add(() -> published.add("set"));
     queue.publish();
     assertThat(published).containsExactly("set");

@@ -100,11 +100,10 @@ class RangeMergeTest {
         node.replica.encoding().rangeLimits(new RangeLimits(0, 4, 256, 10_000, memoryBytes));
         RangeSource source = RangeSource.of(copy.fitting(TreeElements.MIN_ELEMENTS));
         boolean changed =
-            await(
-                done ->
-                    node.replica
-                        .merges()
-                        .mergeRanges(KEY, source, copy.version(), Merges.NOT_COMPARED, done));
+            await(done ->
+                node.replica
+                    .merges()
+                    .mergeRanges(KEY, source, copy.version(), Merges.NOT_COMPARED, done));
         assertThat(changed).isTrue();
       }
     }

@@ -170,14 +170,11 @@ class VersionedUpdateTest {
     assertThatThrownBy(() -> apply(null, Change.putCollection("ok", DataType.HASH, large)))
         .isInstanceOf(StoreException.class);
     Entry two = put(null, Change.putCollection("ok", DataType.HASH, large.remove(bytes("k0"))));
-    assertThatThrownBy(
-            () ->
-                apply(
-                    two,
-                    Change.edit(
-                        "ok",
-                        DataType.HASH,
-                        new ElementEdits().put(bytes("k3"), new byte[100 << 20]))))
+    assertThatThrownBy(() ->
+            apply(
+                two,
+                Change.edit(
+                    "ok", DataType.HASH, new ElementEdits().put(bytes("k3"), new byte[100 << 20]))))
         .isInstanceOf(StoreException.class);
     put(two, Change.edit("ok", DataType.HASH, new ElementEdits().remove(bytes("k1"))));
   }

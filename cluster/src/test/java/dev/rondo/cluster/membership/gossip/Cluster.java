@@ -44,13 +44,12 @@ final class Cluster {
     }
 
     void start() {
-      node.start(
-          self -> {
-            membership = membership();
-            membership.addListener(this::count);
-            membership.start();
-            return new GossipInbox(membership);
-          });
+      node.start(self -> {
+        membership = membership();
+        membership.addListener(this::count);
+        membership.start();
+        return new GossipInbox(membership);
+      });
     }
 
     private void count(MembershipView before, MembershipView after) {

@@ -49,11 +49,10 @@ final class MembershipTest {
               () ->
                   cluster.peers.stream()
                       .map(peer -> member(peer, SECOND))
-                      .allMatch(
-                          second ->
-                              second.state() == MemberState.LEAVING
-                                  && second.share().equals(share)
-                                  && second.delayMillis() == 700));
+                      .allMatch(second ->
+                          second.state() == MemberState.LEAVING
+                              && second.share().equals(share)
+                              && second.delayMillis() == 700));
           assertThat(cluster.allLive()).isTrue();
         });
   }
@@ -92,13 +91,12 @@ final class MembershipTest {
     Peer observer = cluster.peer(0);
     List<MembershipView> chain = new ArrayList<>(List.of(observer.view()));
     List<Status> seen = new ArrayList<>();
-    observer.membership.addListener(
-        (before, after) -> {
-          assertThat(before).isSameAs(chain.get(chain.size() - 1));
-          assertThat(before.sameAs(after)).isFalse();
-          chain.add(after);
-          seen.add(after.status(SECOND));
-        });
+    observer.membership.addListener((before, after) -> {
+      assertThat(before).isSameAs(chain.get(chain.size() - 1));
+      assertThat(before.sameAs(after)).isFalse();
+      chain.add(after);
+      seen.add(after.status(SECOND));
+    });
     simulation.runFor(Duration.ofSeconds(2)); // heartbeats alone are no change
     assertThat(seen).isEmpty();
     cluster.peer(1).node.vanish();
@@ -112,13 +110,12 @@ final class MembershipTest {
     Cluster cluster = Cluster.of(new Simulation(1), 1).formed();
     Membership membership = cluster.peer(0).membership;
     List<MemberState> seen = new ArrayList<>();
-    membership.addListener(
-        (before, after) -> {
-          if (after.self().state() == MemberState.LEAVING) {
-            membership.setState(MemberState.LEFT);
-          }
-          throw new IllegalStateException("as a test of what becomes of the other listeners");
-        });
+    membership.addListener((before, after) -> {
+      if (after.self().state() == MemberState.LEAVING) {
+        membership.setState(MemberState.LEFT);
+      }
+      throw new IllegalStateException("as a test of what becomes of the other listeners");
+    });
     membership.addListener((before, after) -> seen.add(after.self().state()));
     membership.setState(MemberState.LEAVING);
     assertThat(seen).containsExactly(MemberState.LEAVING, MemberState.LEFT);

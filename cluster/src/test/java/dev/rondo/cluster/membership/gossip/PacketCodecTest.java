@@ -211,13 +211,12 @@ final class PacketCodecTest {
     Map.of(
             full, DELTA_HEX.replace("0029" + "04", "0030" + "04") + "00000000" + "00" + "18ed",
             slow, DELTA_HEX.replace("0029" + "04", "0032" + "04") + "00000000" + "020207" + "18ed")
-        .forEach(
-            (member, packet) -> {
-              Report report = Report.of(member, List.of(new Suspicion(new NodeId(0xB2), 9)));
-              assertThat(hex(new Delta(List.of(report)))).isEqualTo(packet);
-              assertThat(((Delta) PacketCodec.decode(bytes(packet))).reports().get(0).member())
-                  .isEqualTo(member);
-            });
+        .forEach((member, packet) -> {
+          Report report = Report.of(member, List.of(new Suspicion(new NodeId(0xB2), 9)));
+          assertThat(hex(new Delta(List.of(report)))).isEqualTo(packet);
+          assertThat(((Delta) PacketCodec.decode(bytes(packet))).reports().get(0).member())
+              .isEqualTo(member);
+        });
   }
 
   @ParameterizedTest

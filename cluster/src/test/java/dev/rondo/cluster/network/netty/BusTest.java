@@ -97,13 +97,12 @@ final class BusTest {
     EventExecutor loop = from.loops.iterator().next();
     long id = ++conversations;
     await()
-        .until(
-            () -> {
-              skipPause(from);
-              loop.execute(() -> from.transport.send(to, connectionClass, forward(id, NOTHING)));
-              return from.received.stream()
-                  .anyMatch(r -> r.message() instanceof ForwardReply reply && reply.id() == id);
-            });
+        .until(() -> {
+          skipPause(from);
+          loop.execute(() -> from.transport.send(to, connectionClass, forward(id, NOTHING)));
+          return from.received.stream()
+              .anyMatch(r -> r.message() instanceof ForwardReply reply && reply.id() == id);
+        });
   }
 
   /** Makes all connections of a class that this thread uses, and forgets how. */
@@ -247,12 +246,11 @@ final class BusTest {
       }
       // both its requests and its replies, and what connected first; the others may still be asking
       await()
-          .untilAsserted(
-              () -> {
-                ConnectionTraffic soFar = from.context.traffic(ConnectionClass.DATA);
-                assertThat(soFar.sentMessages.sum()).isGreaterThanOrEqualTo(4L * each);
-                assertThat(soFar.receivedMessages.sum()).isGreaterThanOrEqualTo(4L * each);
-              });
+          .untilAsserted(() -> {
+            ConnectionTraffic soFar = from.context.traffic(ConnectionClass.DATA);
+            assertThat(soFar.sentMessages.sum()).isGreaterThanOrEqualTo(4L * each);
+            assertThat(soFar.receivedMessages.sum()).isGreaterThanOrEqualTo(4L * each);
+          });
       ConnectionTraffic data = from.context.traffic(ConnectionClass.DATA);
       assertThat(data.droppedMessages.sum()).isZero();
       assertThat(data.receivedBytes.sum()).isGreaterThan(data.receivedMessages.sum() * 10);

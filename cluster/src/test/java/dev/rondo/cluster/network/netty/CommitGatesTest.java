@@ -75,12 +75,11 @@ final class CommitGatesTest {
   void failedCommitDropsAllThatALoopHasForClientsAndNodes() throws InterruptedException {
     EventLoop loop = loops.next();
 
-    loop.execute(
-        () -> {
-          gates.of(loop).enter(new Reply());
-          gates.atEnd(new Reply());
-          gates.of(loop).enter(new Reply());
-        });
+    loop.execute(() -> {
+      gates.of(loop).enter(new Reply());
+      gates.atEnd(new Reply());
+      gates.of(loop).enter(new Reply());
+    });
 
     assertThat(List.of(events.take(), events.take(), events.take())).containsOnly("dropped");
   }

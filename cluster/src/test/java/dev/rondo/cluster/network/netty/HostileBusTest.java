@@ -281,11 +281,10 @@ final class HostileBusTest {
     }
     TestNode two = start(node(2));
     await()
-        .until(
-            () -> {
-              two.transport.send(one.address, ConnectionClass.DATA, forward(1, NOTHING));
-              return !two.received.isEmpty();
-            });
+        .until(() -> {
+          two.transport.send(one.address, ConnectionClass.DATA, forward(1, NOTHING));
+          return !two.received.isEmpty();
+        });
   }
 
   @Test
@@ -345,16 +344,15 @@ final class HostileBusTest {
     byte[] command = new byte[64 << 10];
     try (RawPeer peer = RawPeer.connect(one.address).greet(9, ConnectionClass.DATA)) {
       CompletableFuture<Void> writing =
-          CompletableFuture.runAsync(
-              () -> {
-                try {
-                  for (int i = 0; i < requests; i++) {
-                    peer.send(forward(i, command));
-                  }
-                } catch (IOException e) {
-                  throw new UncheckedIOException(e);
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            try {
+              for (int i = 0; i < requests; i++) {
+                peer.send(forward(i, command));
+              }
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+          });
       AtomicInteger before = new AtomicInteger(-1);
       // were it slow rather than held back, the test would only prove less
       await()
@@ -377,11 +375,10 @@ final class HostileBusTest {
     TestNode two =
         start(
             node(2)
-                .committer(
-                    listener -> {
-                      commits.add(listener);
-                      return Commit.PENDING;
-                    }));
+                .committer(listener -> {
+                  commits.add(listener);
+                  return Commit.PENDING;
+                }));
     one.transport.send(two.address, ConnectionClass.DATA, forward(1, NOTHING));
     await().until(() -> commits.size() == 1);
     // later requests are served meanwhile, and wait for their own commits
@@ -435,10 +432,9 @@ final class HostileBusTest {
     TestNode two =
         start(
             node(2)
-                .committer(
-                    listener -> {
-                      throw StoreException.io("broken", new IOException("disk"));
-                    }));
+                .committer(listener -> {
+                  throw StoreException.io("broken", new IOException("disk"));
+                }));
     one.transport.send(two.address, ConnectionClass.DATA, forward(1, NOTHING));
     await().until(() -> one.disconnected.contains(two.id));
     assertThat(one.received).isEmpty();

@@ -23,11 +23,10 @@ class SocketsTest {
               .channel();
       channel
           .eventLoop()
-          .submit(
-              () -> {
-                Sockets.abort(channel);
-                Sockets.abort(channel);
-              })
+          .submit(() -> {
+            Sockets.abort(channel);
+            Sockets.abort(channel);
+          })
           .sync();
       assertThat(channel.isOpen()).isFalse();
     }

@@ -345,9 +345,8 @@ final class MessageCodecTest {
 
   @Test
   void negativeTimeoutIsRefused() {
-    assertThatThrownBy(
-            () ->
-                MessageCodec.frame(new ForwardMessages.ForwardBatch(1, 1, -1, List.of(ascii("")))))
+    assertThatThrownBy(() ->
+            MessageCodec.frame(new ForwardMessages.ForwardBatch(1, 1, -1, List.of(ascii("")))))
         .isInstanceOf(IllegalArgumentException.class);
   }
 

@@ -52,11 +52,10 @@ class RingChangeTest {
     assertThat(growth.replicaSlots()).isEqualTo(Slots.COUNT);
     assertThat(growth.primarySlots()).isEqualTo(Slots.COUNT / 2);
     assertThat(growth.movements())
-        .allSatisfy(
-            m -> {
-              assertThat(m.from()).isEmpty();
-              assertThat(m.to()).isEqualTo(Optional.of(Rings.id(1)));
-            });
+        .allSatisfy(m -> {
+          assertThat(m.from()).isEmpty();
+          assertThat(m.to()).isEqualTo(Optional.of(Rings.id(1)));
+        });
     RingChange shrinking = RingChange.between(two, one);
     assertThat(shrinking.replicaSlots()).isZero();
     assertThat(shrinking.movements()).allSatisfy(m -> assertThat(m.to()).isEmpty());

@@ -116,11 +116,10 @@ class TokenAllocatorTest {
       assertThat(next.preferenceList(slot)).isEqualTo(expected);
     }
     assertThat(RingChange.between(ring, next).movements())
-        .allSatisfy(
-            movement -> {
-              assertThat(movement.from()).isEqualTo(Optional.of(old));
-              assertThat(movement.to()).isEqualTo(Optional.of(fresh.id()));
-            });
+        .allSatisfy(movement -> {
+          assertThat(movement.from()).isEqualTo(Optional.of(old));
+          assertThat(movement.to()).isEqualTo(Optional.of(fresh.id()));
+        });
   }
 
   @Test

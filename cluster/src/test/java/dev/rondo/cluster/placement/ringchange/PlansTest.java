@@ -32,10 +32,9 @@ final class PlansTest {
       TestPeers.proxy(
           Store.class,
           (proxy, method, arguments) ->
-              tasks.add(
-                  () ->
-                      ((Completion<Ring>) arguments[1])
-                          .success(((Supplier<Ring>) arguments[0]).get())));
+              tasks.add(() ->
+                  ((Completion<Ring>) arguments[1])
+                      .success(((Supplier<Ring>) arguments[0]).get())));
 
   private final Plans plans = new Plans(SELF, rings, store);
 

@@ -59,11 +59,10 @@ class HintDeliveryTest {
     replay.tick();
     List<Sent> sent = new ArrayList<>();
     await()
-        .until(
-            () -> {
-              sent.addAll(peers.takeSent());
-              return sent.size() >= expected;
-            });
+        .until(() -> {
+          sent.addAll(peers.takeSent());
+          return sent.size() >= expected;
+        });
     for (Sent each : sent) {
       Key key = ((WriteMessages.Write) each.message()).key();
       boolean bad = key.equals(TestPeers.key("bad"));

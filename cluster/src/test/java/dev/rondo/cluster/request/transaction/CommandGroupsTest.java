@@ -88,10 +88,9 @@ final class CommandGroupsTest implements CommandGroups.Starter {
 
   @Test
   void failureOfOneMemberSparesTheOthers() {
-    beginGroupWith(
-        view -> {
-          throw new IllegalStateException();
-        });
+    beginGroupWith(view -> {
+      throw new IllegalStateException();
+    });
     commitAll();
     assertThat(replies).containsExactly("a", "b", "failed");
   }

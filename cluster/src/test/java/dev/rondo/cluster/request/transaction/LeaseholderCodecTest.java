@@ -183,12 +183,11 @@ class LeaseholderCodecTest {
   @Test
   void rowsEndWithTheirAgeIfItIsKnown() {
     Map.of(0L, "0100", 300L, "0100ac02")
-        .forEach(
-            (age, hex) -> {
-              Rows rows = new Rows(List.of(), true, false, age);
-              byte[] bytes = HexFormat.of().parseHex(hex);
-              assertThat(rows.encode(null, null, null)).isEqualTo(bytes);
-              assertThat(Rows.decode(bytes, List.of(), null)).isEqualTo(rows);
-            });
+        .forEach((age, hex) -> {
+          Rows rows = new Rows(List.of(), true, false, age);
+          byte[] bytes = HexFormat.of().parseHex(hex);
+          assertThat(rows.encode(null, null, null)).isEqualTo(bytes);
+          assertThat(Rows.decode(bytes, List.of(), null)).isEqualTo(rows);
+        });
   }
 }

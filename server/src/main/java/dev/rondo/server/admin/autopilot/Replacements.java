@@ -61,11 +61,10 @@ public final class Replacements {
     }
     List<Node> namesakes =
         layout.nodes().stream()
-            .filter(
-                node ->
-                    node.canBeAsked()
-                        && node.name().equals(lost.name())
-                        && node.dataCentre().equals(lost.dataCentre()))
+            .filter(node ->
+                node.canBeAsked()
+                    && node.name().equals(lost.name())
+                    && node.dataCentre().equals(lost.dataCentre()))
             .toList();
     // several live ones have their name from a copied config file
     return namesakes.size() == 1

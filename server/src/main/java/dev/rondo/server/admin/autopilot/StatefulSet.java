@@ -98,7 +98,8 @@ public final class StatefulSet implements Pods {
   public void scale(int expected, int wanted) throws IOException {
     String patch =
         """
-      [{"op":"test","path":"/spec/replicas","value":%d},{"op":"replace","path":"/spec/replicas","value":%d}]"""
+        [{"op":"test","path":"/spec/replicas","value":%d},{"op":"replace","path":"/spec/replicas","value":%d}]\
+        """
             .formatted(expected, wanted);
     var unused =
         bodyOf(

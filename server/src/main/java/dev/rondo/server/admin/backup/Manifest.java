@@ -80,12 +80,11 @@ public record Manifest(String name, Origin origin, long takenMillis, Map<String,
     line(text, "ring " + String.join(" ", origin.ring()));
     line(text, "taken " + takenMillis);
     new TreeMap<>(files)
-        .forEach(
-            (path, file) ->
-                line(
-                    text,
-                    "file %d %d %s %s"
-                        .formatted(file.bytes(), file.modifiedNanos(), file.sha256(), path)));
+        .forEach((path, file) ->
+            line(
+                text,
+                "file %d %d %s %s"
+                    .formatted(file.bytes(), file.modifiedNanos(), file.sha256(), path)));
     String end = Digests.sha256(text.toString().getBytes(StandardCharsets.UTF_8));
     line(text, "sha256 " + end);
     return text.toString();

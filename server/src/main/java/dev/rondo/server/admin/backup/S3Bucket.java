@@ -67,18 +67,17 @@ final class S3Bucket implements AutoCloseable {
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
-            .overrideConfiguration(
-                all ->
-                    all.apiCallAttemptTimeout(ATTEMPT_LIMIT)
-                        .addExecutionInterceptor(new ResponseLengthCheck())
-                        .retryStrategy(
-                            AwsRetryStrategy.standardRetryStrategy().toBuilder()
-                                .maxAttempts(MAX_ATTEMPTS)
-                                .circuitBreakerEnabled(false)
-                                .backoffStrategy(
-                                    BackoffStrategy.exponentialDelayHalfJitter(
-                                        FIRST_PAUSE, LONGEST_PAUSE))
-                                .build()));
+            .overrideConfiguration(all ->
+                all.apiCallAttemptTimeout(ATTEMPT_LIMIT)
+                    .addExecutionInterceptor(new ResponseLengthCheck())
+                    .retryStrategy(
+                        AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                            .maxAttempts(MAX_ATTEMPTS)
+                            .circuitBreakerEnabled(false)
+                            .backoffStrategy(
+                                BackoffStrategy.exponentialDelayHalfJitter(
+                                    FIRST_PAUSE, LONGEST_PAUSE))
+                            .build()));
     if (!endpoint.url().isEmpty()) {
       builder.endpointOverride(URI.create(endpoint.url())).forcePathStyle(true);
     }
@@ -159,14 +158,13 @@ final class S3Bucket implements AutoCloseable {
   /** Uploads the first bytes of a file. */
   void upload(String key, FilePrefix file) throws IOException {
     ContentStreamProvider content =
-        ContentStreamProvider.fromInputStreamSupplier(
-            () -> {
-              try {
-                return file.open();
-              } catch (IOException e) {
-                throw new UncheckedIOException(e);
-              }
-            });
+        ContentStreamProvider.fromInputStreamSupplier(() -> {
+          try {
+            return file.open();
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
     put(
         key,
         RequestBody.fromContentProvider(content, file.bytes(), "application/octet-stream"),

@@ -191,16 +191,13 @@ public final class LoadMeter {
         .boxed()
         .sorted(Comparator.comparingDouble((Integer slot) -> slotOperations[slot]).reversed())
         .limit(count)
-        .forEach(
-            slot ->
-                slots.add(
-                    new SlotLoad(
-                        slot, slotOperations[slot] * perSecond, slotBytes[slot] * perSecond)));
+        .forEach(slot ->
+            slots.add(
+                new SlotLoad(slot, slotOperations[slot] * perSecond, slotBytes[slot] * perSecond)));
     List<KeyLoad> hottest =
         keys.heaviest(count).stream()
-            .map(
-                each ->
-                    new KeyLoad(each.item(), each.weight() * perSecond, each.error() * perSecond))
+            .map(each ->
+                new KeyLoad(each.item(), each.weight() * perSecond, each.error() * perSecond))
             .toList();
     return new Load(operations, bytes, slots, hottest);
   }

@@ -90,12 +90,10 @@ public final class EventList {
       boolean isDown = node.state() == Layout.State.DOWN;
       if (isDown || node.state() == Layout.State.UP) {
         changeState(node.id().toString(), isDown ? DOWN : UP)
-            .ifPresent(
-                before ->
-                    add(
-                        "%s is %s."
-                            .formatted(
-                                mention(node), isDown ? DOWN : before.isEmpty() ? UP : "back")));
+            .ifPresent(before ->
+                add(
+                    "%s is %s."
+                        .formatted(mention(node), isDown ? DOWN : before.isEmpty() ? UP : "back")));
       }
     }
     // a plan keeps its first words, although the name of a new node may arrive later
@@ -107,15 +105,14 @@ public final class EventList {
             .orElse("");
     seenPlan = layout.change();
     changeState(PLAN, plan)
-        .ifPresent(
-            before -> {
-              if (!before.isEmpty()) {
-                add("The %s has ended.".formatted(before));
-              }
-              if (!plan.isEmpty()) {
-                add("The %s has begun.".formatted(plan));
-              }
-            });
+        .ifPresent(before -> {
+          if (!before.isEmpty()) {
+            add("The %s has ended.".formatted(before));
+          }
+          if (!plan.isEmpty()) {
+            add("The %s has begun.".formatted(plan));
+          }
+        });
     // also after a plan that was too short to be seen
     List<NodeId> ring = layout.ringNodes().stream().map(Layout.Node::id).sorted().toList();
     if (layout.change() == null

@@ -61,17 +61,15 @@ public final class SharedSettings {
    */
   public synchronized void share(List<Config.Change> changes, Predicate<Setting<?>> isNoted) {
     Map<String, String> before = new HashMap<>();
-    changes.forEach(
-        change ->
-            Settings.find(change.name())
-                .filter(isNoted)
-                .ifPresent(setting -> before.put(setting.name(), valueOf(setting.name()))));
+    changes.forEach(change ->
+        Settings.find(change.name())
+            .filter(isNoted)
+            .ifPresent(setting -> before.put(setting.name(), valueOf(setting.name()))));
     config.set(changes);
-    before.forEach(
-        (name, value) -> {
-          own.putIfAbsent(name, value);
-          applied.put(name, metadata.put(Namespace.SETTINGS, name, valueOf(name)));
-        });
+    before.forEach((name, value) -> {
+      own.putIfAbsent(name, value);
+      applied.put(name, metadata.put(Namespace.SETTINGS, name, valueOf(name)));
+    });
   }
 
   /** Lets each node return to its own value; false if the setting is not shared. */
@@ -87,9 +85,8 @@ public final class SharedSettings {
     Map<String, String> values = new TreeMap<>();
     metadata
         .items(Namespace.SETTINGS)
-        .forEach(
-            (name, item) ->
-                Optional.ofNullable(item.text()).ifPresent(text -> values.put(name, text)));
+        .forEach((name, item) ->
+            Optional.ofNullable(item.text()).ifPresent(text -> values.put(name, text)));
     return values;
   }
 
@@ -101,14 +98,13 @@ public final class SharedSettings {
     List<Config.Change> changes = new ArrayList<>();
     metadata
         .items(Namespace.SETTINGS)
-        .forEach(
-            (name, item) -> {
-              if (!item.equals(applied.put(name, item))) {
-                own.putIfAbsent(name, valueOf(name));
-                String value = item.text() == null ? own.remove(name) : item.text();
-                changes.add(new Config.Change(name, Objects.requireNonNull(value)));
-              }
-            });
+        .forEach((name, item) -> {
+          if (!item.equals(applied.put(name, item))) {
+            own.putIfAbsent(name, valueOf(name));
+            String value = item.text() == null ? own.remove(name) : item.text();
+            changes.add(new Config.Change(name, Objects.requireNonNull(value)));
+          }
+        });
     if (!changes.isEmpty()) {
       apply(changes);
     }

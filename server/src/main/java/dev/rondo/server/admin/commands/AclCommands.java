@@ -264,22 +264,21 @@ public final class AclCommands {
     }
     User user = account.user();
     List<Selector> more = user.selectors().subList(1, user.selectors().size());
-    call.reply(
-        out -> {
-          out.map(6);
-          out.bulk("flags");
-          out.set(user.flags().size());
-          user.flags().forEach(out::bulk);
-          out.bulk("passwords");
-          bulks(user.passwords(), out);
-          show(user.selectors().get(0), out);
-          out.bulk("selectors");
-          out.array(more.size());
-          for (Selector selector : more) {
-            out.map(3);
-            show(selector, out);
-          }
-        });
+    call.reply(out -> {
+      out.map(6);
+      out.bulk("flags");
+      out.set(user.flags().size());
+      user.flags().forEach(out::bulk);
+      out.bulk("passwords");
+      bulks(user.passwords(), out);
+      show(user.selectors().get(0), out);
+      out.bulk("selectors");
+      out.array(more.size());
+      for (Selector selector : more) {
+        out.map(3);
+        show(selector, out);
+      }
+    });
   }
 
   private static void show(Selector selector, ReplyWriter out) {
@@ -306,11 +305,10 @@ public final class AclCommands {
             : Numbers.parseLong(call.argument(SUBJECT));
     List<AccessLog.Entry> entries = log.latest(count);
     long now = clock.millis();
-    call.reply(
-        out -> {
-          out.array(entries.size());
-          entries.forEach(entry -> show(entry, now, out));
-        });
+    call.reply(out -> {
+      out.array(entries.size());
+      entries.forEach(entry -> show(entry, now, out));
+    });
   }
 
   private static void show(AccessLog.Entry entry, long nowMillis, ReplyWriter out) {

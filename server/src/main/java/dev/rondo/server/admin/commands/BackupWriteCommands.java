@@ -167,14 +167,13 @@ final class BackupWriteCommands {
 
   private static void showFields(Map<String, Object> fields, ReplyWriter out) {
     out.map(fields.size());
-    fields.forEach(
-        (name, value) -> {
-          out.bulk(name);
-          if (value instanceof Number number) {
-            out.integer(number.longValue());
-          } else {
-            out.bulk(value.toString());
-          }
-        });
+    fields.forEach((name, value) -> {
+      out.bulk(name);
+      if (value instanceof Number number) {
+        out.integer(number.longValue());
+      } else {
+        out.bulk(value.toString());
+      }
+    });
   }
 }

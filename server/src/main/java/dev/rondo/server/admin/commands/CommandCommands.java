@@ -110,17 +110,16 @@ public final class CommandCommands {
   }
 
   private static void describe(List<@Nullable CommandSpec> specs, Invocation call) {
-    call.reply(
-        out -> {
-          out.array(specs.size());
-          for (CommandSpec spec : specs) {
-            if (spec == null) {
-              out.nil();
-            } else {
-              CommandInfo.write(spec, out);
-            }
-          }
-        });
+    call.reply(out -> {
+      out.array(specs.size());
+      for (CommandSpec spec : specs) {
+        if (spec == null) {
+          out.nil();
+        } else {
+          CommandInfo.write(spec, out);
+        }
+      }
+    });
   }
 
   private static void docs(Invocation call) {
@@ -177,10 +176,9 @@ public final class CommandCommands {
             .filter(filter)
             .map(CommandSpec::name)
             .toList();
-    call.reply(
-        out -> {
-          out.array(names.size());
-          names.forEach(out::bulk);
-        });
+    call.reply(out -> {
+      out.array(names.size());
+      names.forEach(out::bulk);
+    });
   }
 }

@@ -16,24 +16,22 @@ final class CommandKeys {
 
   static void keys(Invocation call) {
     List<KeyUse> uses = uses(call);
-    call.reply(
-        out -> {
-          out.array(uses.size());
-          uses.forEach(use -> out.bulk(call.argument(COMMAND_AT + use.position())));
-        });
+    call.reply(out -> {
+      out.array(uses.size());
+      uses.forEach(use -> out.bulk(call.argument(COMMAND_AT + use.position())));
+    });
   }
 
   static void keysAndFlags(Invocation call) {
     List<KeyUse> uses = uses(call);
-    call.reply(
-        out -> {
-          out.array(uses.size());
-          for (KeyUse use : uses) {
-            out.array(2);
-            out.bulk(call.argument(COMMAND_AT + use.position()));
-            CommandInfo.statuses(use.flags(), out);
-          }
-        });
+    call.reply(out -> {
+      out.array(uses.size());
+      for (KeyUse use : uses) {
+        out.array(2);
+        out.bulk(call.argument(COMMAND_AT + use.position()));
+        CommandInfo.statuses(use.flags(), out);
+      }
+    });
   }
 
   private static List<KeyUse> uses(Invocation call) {

@@ -109,15 +109,13 @@ public final class ConfigCommands {
   }
 
   static void reply(Invocation call, Map<String, String> found) {
-    call.reply(
-        out -> {
-          out.map(found.size());
-          found.forEach(
-              (name, value) -> {
-                out.bulk(name);
-                out.bulk(value);
-              });
-        });
+    call.reply(out -> {
+      out.map(found.size());
+      found.forEach((name, value) -> {
+        out.bulk(name);
+        out.bulk(value);
+      });
+    });
   }
 
   /** The positions of secret values in a CONFIG SET call. */

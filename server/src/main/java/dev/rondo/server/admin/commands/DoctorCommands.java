@@ -91,14 +91,13 @@ public final class DoctorCommands {
 
   private static void answer(Invocation call, CompletableFuture<? extends Record> answer) {
     var unused =
-        answer.whenComplete(
-            (value, failure) -> {
-              if (failure == null) {
-                byte[] json = Json.of(value).getBytes(StandardCharsets.UTF_8);
-                call.reply(out -> out.bulk(json));
-              } else {
-                call.fail(failure);
-              }
-            });
+        answer.whenComplete((value, failure) -> {
+          if (failure == null) {
+            byte[] json = Json.of(value).getBytes(StandardCharsets.UTF_8);
+            call.reply(out -> out.bulk(json));
+          } else {
+            call.fail(failure);
+          }
+        });
   }
 }

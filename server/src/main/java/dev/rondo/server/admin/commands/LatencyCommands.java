@@ -124,15 +124,14 @@ public final class LatencyCommands {
 
   private void history(Invocation call) {
     List<Sample> samples = find(call.text(2)).map(History::samples).orElse(List.of());
-    call.reply(
-        out -> {
-          out.array(samples.size());
-          for (Sample sample : samples) {
-            out.array(2);
-            out.integer(sample.timeSeconds());
-            out.integer(sample.millis());
-          }
-        });
+    call.reply(out -> {
+      out.array(samples.size());
+      for (Sample sample : samples) {
+        out.array(2);
+        out.integer(sample.timeSeconds());
+        out.integer(sample.millis());
+      }
+    });
   }
 
   private Optional<History> find(String event) {
@@ -141,17 +140,16 @@ public final class LatencyCommands {
 
   private void latest(Invocation call) {
     List<History> histories = monitor.histories();
-    call.reply(
-        out -> {
-          out.array(histories.size());
-          for (History history : histories) {
-            out.array(4);
-            out.bulk(history.event());
-            out.integer(history.latest().timeSeconds());
-            out.integer(history.latest().millis());
-            out.integer(history.maxMillis());
-          }
-        });
+    call.reply(out -> {
+      out.array(histories.size());
+      for (History history : histories) {
+        out.array(4);
+        out.bulk(history.event());
+        out.integer(history.latest().timeSeconds());
+        out.integer(history.latest().millis());
+        out.integer(history.maxMillis());
+      }
+    });
   }
 
   private void reset(Invocation call) {
@@ -182,11 +180,10 @@ public final class LatencyCommands {
         shown.add(Map.entry(name, stats.latency()));
       }
     }
-    call.reply(
-        out -> {
-          out.map(shown.size());
-          shown.forEach(entry -> write(entry.getKey(), entry.getValue(), out));
-        });
+    call.reply(out -> {
+      out.map(shown.size());
+      shown.forEach(entry -> write(entry.getKey(), entry.getValue(), out));
+    });
   }
 
   /** The names that an argument selects: the command and its subcommands; none if it is unknown. */

@@ -97,18 +97,17 @@ record MemoryStats(Map<String, Object> stats) {
 
   private static void write(Map<?, ?> stats, ReplyWriter out) {
     out.map(stats.size());
-    stats.forEach(
-        (name, value) -> {
-          out.bulk(name.toString());
-          if (value instanceof Long integer) {
-            out.integer(integer);
-          } else if (value instanceof Double real) {
-            out.real(real);
-          } else if (value instanceof Map<?, ?> nested) {
-            write(nested, out);
-          } else {
-            throw new IllegalStateException(name + " is not a statistic: " + value);
-          }
-        });
+    stats.forEach((name, value) -> {
+      out.bulk(name.toString());
+      if (value instanceof Long integer) {
+        out.integer(integer);
+      } else if (value instanceof Double real) {
+        out.real(real);
+      } else if (value instanceof Map<?, ?> nested) {
+        write(nested, out);
+      } else {
+        throw new IllegalStateException(name + " is not a statistic: " + value);
+      }
+    });
   }
 }

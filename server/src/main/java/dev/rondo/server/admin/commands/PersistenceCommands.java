@@ -49,14 +49,13 @@ public final class PersistenceCommands {
 
   private void save(Invocation call) {
     boolean started =
-        checkpoints.start(
-            failure -> {
-              if (failure == null) {
-                call.replyOk();
-              } else {
-                call.fail(failure);
-              }
-            });
+        checkpoints.start(failure -> {
+          if (failure == null) {
+            call.replyOk();
+          } else {
+            call.fail(failure);
+          }
+        });
     if (!started) {
       throw inProgress();
     }

@@ -83,22 +83,20 @@ public final class ServerCommands {
 
   private void time(Invocation call) {
     Instant now = clock.instant();
-    call.reply(
-        out -> {
-          out.array(2);
-          out.bulk(Long.toString(now.getEpochSecond()));
-          out.bulk(Integer.toString(now.getNano() / NANOS_A_MICRO));
-        });
+    call.reply(out -> {
+      out.array(2);
+      out.bulk(Long.toString(now.getEpochSecond()));
+      out.bulk(Integer.toString(now.getNano() / NANOS_A_MICRO));
+    });
   }
 
   private static void role(Invocation call) {
-    call.reply(
-        out -> {
-          out.array(3);
-          out.bulk("master");
-          out.integer(0);
-          out.emptyArray();
-        });
+    call.reply(out -> {
+      out.array(3);
+      out.bulk("master");
+      out.integer(0);
+      out.emptyArray();
+    });
   }
 
   /** Replies as Redis does in cluster mode, or otherwise as a master without replicas. */

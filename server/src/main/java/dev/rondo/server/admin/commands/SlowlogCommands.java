@@ -79,11 +79,10 @@ public final class SlowlogCommands {
     }
     long count = call.argumentCount() == 3 ? count(call.argument(2)) : DEFAULT_COUNT;
     List<SlowLog.Entry> entries = log.latest(count);
-    call.reply(
-        out -> {
-          out.array(entries.size());
-          entries.forEach(entry -> write(entry, out));
-        });
+    call.reply(out -> {
+      out.array(entries.size());
+      entries.forEach(entry -> write(entry, out));
+    });
   }
 
   private static long count(byte[] argument) {

@@ -154,9 +154,8 @@ public final class ConsoleAccess {
   void logOut(ApiRequest request) {
     logins
         .find(request.token())
-        .ifPresent(
-            account ->
-                audit.succeeded(account.name(), request.address(), "CONSOLE LOGOUT", List.of()));
+        .ifPresent(account ->
+            audit.succeeded(account.name(), request.address(), "CONSOLE LOGOUT", List.of()));
     logins.end(request.token());
   }
 

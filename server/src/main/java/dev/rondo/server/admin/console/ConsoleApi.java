@@ -109,23 +109,22 @@ public final class ConsoleApi {
     Map<String, Stats> figures = new HashMap<>();
     survey
         .facts()
-        .forEach(
-            (node, its) ->
-                figures.put(
-                    node.toString(),
-                    new Stats(
-                        its.version(),
-                        its.uptimeMillis(),
-                        its.keys(),
-                        its.clients(),
-                        its.memory().storedBytes(),
-                        its.backupMillis(),
-                        its.disk(),
-                        its.hints(),
-                        its.leases(),
-                        its.repair(),
-                        its.move(),
-                        its.background())));
+        .forEach((node, its) ->
+            figures.put(
+                node.toString(),
+                new Stats(
+                    its.version(),
+                    its.uptimeMillis(),
+                    its.keys(),
+                    its.clients(),
+                    its.memory().storedBytes(),
+                    its.backupMillis(),
+                    its.disk(),
+                    its.hints(),
+                    its.leases(),
+                    its.repair(),
+                    its.move(),
+                    its.background())));
     Layout.Change change = survey.layout().change();
     return new Overview(
         Verdict.of(survey),
@@ -145,13 +144,12 @@ public final class ConsoleApi {
     Answers<History.Samples> all = new Answers<>(new LinkedHashMap<>(), new ArrayList<>());
     histories
         .refresh(doctor.layout())
-        .forEach(
-            (node, hasAnswered) -> {
-              if (!hasAnswered.join()) {
-                all.missing().add(node.toString());
-              }
-              all.answers().put(node.toString(), histories.of(node).after(after));
-            });
+        .forEach((node, hasAnswered) -> {
+          if (!hasAnswered.join()) {
+            all.missing().add(node.toString());
+          }
+          all.answers().put(node.toString(), histories.of(node).after(after));
+        });
     return all;
   }
 
@@ -181,12 +179,11 @@ public final class ConsoleApi {
         ask(layout.nodes(), Topic.PREFIXES, List.of(), Prefixes.class, sample -> sample);
     long slotCopies =
         layout.ranges().stream()
-            .mapToLong(
-                range ->
-                    (range.last() - range.first() + 1)
-                        * range.replicas().stream()
-                            .filter(node -> all.answers().containsKey(node.toString()))
-                            .count())
+            .mapToLong(range ->
+                (range.last() - range.first() + 1)
+                    * range.replicas().stream()
+                        .filter(node -> all.answers().containsKey(node.toString()))
+                        .count())
             .sum();
     return new KeyGroups(
         Prefixes.ofCluster(
@@ -205,15 +202,14 @@ public final class ConsoleApi {
         all ->
             new Activity.SlowCommands(
                 all.commands().stream()
-                    .map(
-                        slow ->
-                            new SlowCommand(
-                                slow.timeMillis(),
-                                slow.micros(),
-                                slow.command(),
-                                slow.keys().stream().filter(isVisible).toList(),
-                                slow.client(),
-                                slow.clientName()))
+                    .map(slow ->
+                        new SlowCommand(
+                            slow.timeMillis(),
+                            slow.micros(),
+                            slow.command(),
+                            slow.keys().stream().filter(isVisible).toList(),
+                            slow.client(),
+                            slow.clientName()))
                     .toList()));
   }
 
@@ -273,12 +269,11 @@ public final class ConsoleApi {
     }
     Map<String, T> answers = new LinkedHashMap<>();
     List<String> missing = new ArrayList<>();
-    asked.forEach(
-        (id, answer) ->
-            answer
-                .join()
-                .map(visiblePart)
-                .ifPresentOrElse(its -> answers.put(id, its), () -> missing.add(id)));
+    asked.forEach((id, answer) ->
+        answer
+            .join()
+            .map(visiblePart)
+            .ifPresentOrElse(its -> answers.put(id, its), () -> missing.add(id)));
     return new Answers<>(answers, missing);
   }
 }

@@ -25,10 +25,9 @@ public final class Agreement {
     }
     Set<Optional<Object>> versions =
         answers.stream()
-            .map(
-                fields ->
-                    Optional.ofNullable(fields.get("version"))
-                        .filter(any -> PRESENT.contains(fields.get("state"))))
+            .map(fields ->
+                Optional.ofNullable(fields.get("version"))
+                    .filter(any -> PRESENT.contains(fields.get("state"))))
             .collect(Collectors.toSet());
     String verdict = "the replicas differ";
     if (versions.size() == 1) {

@@ -119,44 +119,36 @@ final class ClusterChecks {
 
   private void settings() {
     Map<String, Map<String, List<String>>> nodesByValue = new TreeMap<>();
-    answers.forEach(
-        (node, facts) ->
-            facts
-                .settings()
-                .forEach(
-                    (setting, value) ->
-                        nodesByValue
-                            .computeIfAbsent(setting, any -> new TreeMap<>())
-                            .computeIfAbsent(value, any -> new ArrayList<>())
-                            .add(node.label())));
-    nodesByValue.forEach(
-        (setting, values) -> {
-          if (values.size() > 1) {
-            String which =
-                values.entrySet().stream()
-                    .map(
-                        value ->
-                            "\"%s\" on %s".formatted(value.getKey(), Words.list(value.getValue())))
-                    .collect(Collectors.joining("; "));
-            findings.accept(
-                Check.SETTINGS_DIFFER.found(
-                    "%s is %s.".formatted(setting, which),
-                    "Give all nodes the same value, in their config files too.",
-                    ""));
-          }
-        });
+    answers.forEach((node, facts) ->
+        facts
+            .settings()
+            .forEach((setting, value) ->
+                nodesByValue
+                    .computeIfAbsent(setting, any -> new TreeMap<>())
+                    .computeIfAbsent(value, any -> new ArrayList<>())
+                    .add(node.label())));
+    nodesByValue.forEach((setting, values) -> {
+      if (values.size() > 1) {
+        String which =
+            values.entrySet().stream()
+                .map(
+                    value -> "\"%s\" on %s".formatted(value.getKey(), Words.list(value.getValue())))
+                .collect(Collectors.joining("; "));
+        findings.accept(
+            Check.SETTINGS_DIFFER.found(
+                "%s is %s.".formatted(setting, which),
+                "Give all nodes the same value, in their config files too.",
+                ""));
+      }
+    });
   }
 
   private void secrets() {
     Map<String, List<String>> groups = new LinkedHashMap<>();
-    answers.forEach(
-        (node, facts) ->
-            Optional.ofNullable(facts.secrets())
-                .ifPresent(
-                    hash ->
-                        groups
-                            .computeIfAbsent(hash, first -> new ArrayList<>())
-                            .add(node.label())));
+    answers.forEach((node, facts) ->
+        Optional.ofNullable(facts.secrets())
+            .ifPresent(hash ->
+                groups.computeIfAbsent(hash, first -> new ArrayList<>()).add(node.label())));
     if (groups.size() > 1) {
       findings.accept(
           Check.USERS_DIFFER.found(
@@ -179,34 +171,31 @@ final class ClusterChecks {
             .sorted()
             .toList();
     nodesWhere(facts -> facts.outdatedUsers() != null)
-        .ifPresent(
-            nodes ->
-                findings.accept(
-                    Check.CREDENTIALS_OUTDATED.found(
-                        "The configuration of %s is not in effect for these users: %s."
-                            .formatted(nodes, Words.list(users)),
-                        "The cluster's last change wins. Update the file or Secret before the next restart, or enforce it with ACL LOAD or rondo config set requirepass.",
-                        "")));
+        .ifPresent(nodes ->
+            findings.accept(
+                Check.CREDENTIALS_OUTDATED.found(
+                    "The configuration of %s is not in effect for these users: %s."
+                        .formatted(nodes, Words.list(users)),
+                    "The cluster's last change wins. Update the file or Secret before the next restart, or enforce it with ACL LOAD or rondo config set requirepass.",
+                    "")));
   }
 
   private void bus() {
     nodesWhere(Facts::isBusOpen)
-        .ifPresent(
-            nodes ->
-                findings.accept(
-                    Check.BUS_WITHOUT_SECRET.found(
-                        "There is no cluster-secret on %s, so the port for nodes does not protect the data."
-                            .formatted(nodes),
-                        "Restart each node with the same cluster-secret and with cluster-previous-secret none, and then each without the latter.",
-                        "")));
+        .ifPresent(nodes ->
+            findings.accept(
+                Check.BUS_WITHOUT_SECRET.found(
+                    "There is no cluster-secret on %s, so the port for nodes does not protect the data."
+                        .formatted(nodes),
+                    "Restart each node with the same cluster-secret and with cluster-previous-secret none, and then each without the latter.",
+                    "")));
     nodesWhere(facts -> facts.hasPreviousSecret() != null)
-        .ifPresent(
-            nodes ->
-                findings.accept(
-                    Check.PREVIOUS_SECRET_VALID.found(
-                        "The previous cluster secret is still valid on %s.".formatted(nodes),
-                        "When all nodes have the new cluster-secret, restart each without cluster-previous-secret.",
-                        "")));
+        .ifPresent(nodes ->
+            findings.accept(
+                Check.PREVIOUS_SECRET_VALID.found(
+                    "The previous cluster secret is still valid on %s.".formatted(nodes),
+                    "When all nodes have the new cluster-secret, restart each without cluster-previous-secret.",
+                    "")));
   }
 
   private void backups() {
@@ -215,20 +204,18 @@ final class ClusterChecks {
             ? "rondo backup --keep 7"
             : "rondo backup --all-nodes --keep 7";
     nodesWhere(facts -> facts.backupMillis() == null)
-        .ifPresent(
-            nodes ->
-                findings.accept(
-                    Check.BACKUP_MISSING.found(
-                        "There is no backup of %s.".formatted(nodes), BACKUP_REMEDY, command)));
+        .ifPresent(nodes ->
+            findings.accept(
+                Check.BACKUP_MISSING.found(
+                    "There is no backup of %s.".formatted(nodes), BACKUP_REMEDY, command)));
     long oldest = answers.values().stream().mapToLong(this::backupAgeMillis).max().orElse(0);
     nodesWhere(facts -> backupAgeMillis(facts) > facts.backupMaxAgeMillis())
-        .ifPresent(
-            nodes ->
-                findings.accept(
-                    Check.BACKUP_OLD.found(
-                        "The last backup of %s is %s old.".formatted(nodes, duration(oldest)),
-                        "Find out why the scheduled backup fails, and run:",
-                        command)));
+        .ifPresent(nodes ->
+            findings.accept(
+                Check.BACKUP_OLD.found(
+                    "The last backup of %s is %s old.".formatted(nodes, duration(oldest)),
+                    "Find out why the scheduled backup fails, and run:",
+                    command)));
   }
 
   private long backupAgeMillis(Facts facts) {
@@ -262,10 +249,9 @@ final class ClusterChecks {
     }
     boolean showsCluster =
         answers.values().stream()
-            .anyMatch(
-                facts ->
-                    facts.leases() != null
-                        && "no".equals(facts.settings().get("cluster-as-one-server")));
+            .anyMatch(facts ->
+                facts.leases() != null
+                    && "no".equals(facts.settings().get("cluster-as-one-server")));
     if (showsCluster && answers.values().stream().anyMatch(Facts::usesOtherDatabases)) {
       findings.accept(
           Check.DATABASES_HIDDEN.found(

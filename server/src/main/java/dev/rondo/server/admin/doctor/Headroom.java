@@ -31,10 +31,9 @@ public record Headroom(Survey survey, int percent, boolean needsAnswers) impleme
     for (Node node : survey.layout().nodes()) {
       int[] gained =
           IntStream.range(0, Slots.COUNT)
-              .filter(
-                  slot ->
-                      target.preferenceList(slot).contains(node.id())
-                          && !present.preferenceList(slot).contains(node.id()))
+              .filter(slot ->
+                  target.preferenceList(slot).contains(node.id())
+                      && !present.preferenceList(slot).contains(node.id()))
               .toArray();
       Facts facts = survey.facts().get(node.id());
       if (gained.length > 0 && facts != null) {
@@ -101,12 +100,11 @@ public record Headroom(Survey survey, int percent, boolean needsAnswers) impleme
         .forEach((node, facts) -> average.put(node, (double) size.of(facts) / slotsOf(node, ring)));
     return Math.round(
         Arrays.stream(slots)
-            .mapToDouble(
-                slot ->
-                    ring.preferenceList(slot).stream()
-                        .mapToDouble(node -> average.getOrDefault(node, 0.0))
-                        .max()
-                        .orElse(0))
+            .mapToDouble(slot ->
+                ring.preferenceList(slot).stream()
+                    .mapToDouble(node -> average.getOrDefault(node, 0.0))
+                    .max()
+                    .orElse(0))
             .sum());
   }
 

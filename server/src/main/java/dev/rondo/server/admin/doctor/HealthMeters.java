@@ -21,11 +21,8 @@ public final class HealthMeters {
       Gauge.builder(
               "rondo.health.findings",
               () ->
-                  read(
-                      now ->
-                          now.findings().stream()
-                              .filter(each -> each.finding().equals(name))
-                              .count()))
+                  read(now ->
+                      now.findings().stream().filter(each -> each.finding().equals(name)).count()))
           .description("The findings of rondo doctor.")
           .tags("finding", name, "severity", Json.name(check.severity()))
           .register(registry);

@@ -29,11 +29,10 @@ public final class Histories {
     Map<NodeId, CompletableFuture<Boolean>> answered = new LinkedHashMap<>();
     layout
         .nodes()
-        .forEach(
-            node ->
-                answered.put(
-                    node.id(),
-                    node.canBeAsked() ? ask(node.id()) : CompletableFuture.completedFuture(false)));
+        .forEach(node ->
+            answered.put(
+                node.id(),
+                node.canBeAsked() ? ask(node.id()) : CompletableFuture.completedFuture(false)));
     return answered;
   }
 
@@ -42,11 +41,10 @@ public final class Histories {
     return inquiry
         .ask(
             node, Topic.HISTORY, List.of(Long.toString(copy.latestMillis())), History.Samples.class)
-        .thenApply(
-            answer -> {
-              answer.ifPresent(copy::addNew);
-              return answer.isPresent();
-            });
+        .thenApply(answer -> {
+          answer.ifPresent(copy::addNew);
+          return answer.isPresent();
+        });
   }
 
   /** What is known of a node. */

@@ -27,16 +27,15 @@ public final class KeyText {
     StringBuilder text = new StringBuilder();
     (isUnicode ? decoded : new String(key, StandardCharsets.ISO_8859_1))
         .codePoints()
-        .forEach(
-            c -> {
-              if (!isUnicode && c > Byte.MAX_VALUE) {
-                ESCAPED.formatHex(text, new byte[] {(byte) c});
-              } else if (isInvisible(c)) {
-                ESCAPED.formatHex(text, Character.toString(c).getBytes(UTF_8));
-              } else {
-                text.appendCodePoint(c).append(c == '\\' ? "\\" : "");
-              }
-            });
+        .forEach(c -> {
+          if (!isUnicode && c > Byte.MAX_VALUE) {
+            ESCAPED.formatHex(text, new byte[] {(byte) c});
+          } else if (isInvisible(c)) {
+            ESCAPED.formatHex(text, Character.toString(c).getBytes(UTF_8));
+          } else {
+            text.appendCodePoint(c).append(c == '\\' ? "\\" : "");
+          }
+        });
     return text.toString();
   }
 

@@ -140,22 +140,21 @@ public record Layout(
   /** The change in progress in words, such as "join of rondo-3". */
   public Optional<String> describeChange(Function<Node, String> label) {
     return Optional.ofNullable(change)
-        .map(
-            plan -> {
-              List<String> names =
-                  nodes.stream()
-                      .filter(node -> plan.subjects().contains(node.id()))
-                      .map(label)
-                      .toList();
-              String noun =
-                  switch (plan.kind()) {
-                    case "replace" -> "replacement";
-                    case "reweigh" -> "change of weight";
-                    case "rearrange" -> "change of cluster-keep-together";
-                    default -> plan.kind();
-                  };
-              return names.isEmpty() ? noun : noun + " of " + Words.list(names);
-            });
+        .map(plan -> {
+          List<String> names =
+              nodes.stream()
+                  .filter(node -> plan.subjects().contains(node.id()))
+                  .map(label)
+                  .toList();
+          String noun =
+              switch (plan.kind()) {
+                case "replace" -> "replacement";
+                case "reweigh" -> "change of weight";
+                case "rearrange" -> "change of cluster-keep-together";
+                default -> plan.kind();
+              };
+          return names.isEmpty() ? noun : noun + " of " + Words.list(names);
+        });
   }
 
   /** The ids of the nodes that meet a condition. */

@@ -54,11 +54,9 @@ final class NodeChecks {
       Optional.ofNullable(facts.pod()).map(Facts.Pod::apiError).ifPresent(checks::kubernetes);
       survey.leasesOf(node).ifPresent(checks::leases);
       Optional.ofNullable(facts.recovery())
-          .ifPresent(
-              its ->
-                  checks.recovery(
-                      its,
-                      RegionChecks.of(facts).filter(Facts.Regions::countsInRegion).isPresent()));
+          .ifPresent(its ->
+              checks.recovery(
+                  its, RegionChecks.of(facts).filter(Facts.Regions::countsInRegion).isPresent()));
       Optional.ofNullable(facts.openTransaction()).ifPresent(checks::transaction);
       Optional.ofNullable(facts.spreadScript()).ifPresent(checks::script);
       facts.hints().forEach(checks::hints);
@@ -161,10 +159,9 @@ final class NodeChecks {
     }
     Optional<Node> waiting =
         layout.nodes().stream()
-            .filter(
-                other ->
-                    other.state() == Layout.State.JOINING
-                        && other.dataCentre().equals(node.dataCentre()))
+            .filter(other ->
+                other.state() == Layout.State.JOINING
+                    && other.dataCentre().equals(node.dataCentre()))
             .findFirst();
     if (waiting.isEmpty() && !node.name().isEmpty()) {
       found(
@@ -178,10 +175,9 @@ final class NodeChecks {
         Check.NODE_DOWN,
         text,
         waiting
-            .map(
-                fresh ->
-                    "Start it again. If its data is lost, let %s take its place:"
-                        .formatted(fresh.label()))
+            .map(fresh ->
+                "Start it again. If its data is lost, let %s take its place:"
+                    .formatted(fresh.label()))
             .orElse("Start it again. If its data is lost, start a new node to take its place:"),
         "rondo replace %s %s"
             .formatted(node.id(), waiting.map(fresh -> fresh.id().toString()).orElse("NEW-ID")));

@@ -63,20 +63,18 @@ final class Quorums {
 
   /** How many of a node's slots have no quorum among the other present nodes. */
   int slotsThatNeed(NodeId node, Set<NodeId> present) {
-    return slots(
-        replicas ->
-            replicas.contains(node)
-                && spare(replicas, other -> !other.equals(node) && present.contains(other)) < 0);
+    return slots(replicas ->
+        replicas.contains(node)
+            && spare(replicas, other -> !other.equals(node) && present.contains(other)) < 0);
   }
 
   private int slots(Predicate<List<NodeId>> condition) {
     BitSet found = new BitSet();
-    slotsByReplicas.forEach(
-        (replicas, slots) -> {
-          if (condition.test(replicas)) {
-            found.or(slots);
-          }
-        });
+    slotsByReplicas.forEach((replicas, slots) -> {
+      if (condition.test(replicas)) {
+        found.or(slots);
+      }
+    });
     return found.cardinality();
   }
 
@@ -100,10 +98,8 @@ final class Quorums {
   private Collection<List<NodeId>> electorates(Level level, List<NodeId> replicas) {
     return level.isLocal() || level == Level.Named.EACH_QUORUM
         ? replicas.stream()
-            .filter(
-                node ->
-                    !level.isLocal()
-                        || !lostDataCentres.contains(dataCentres.getOrDefault(node, "")))
+            .filter(node ->
+                !level.isLocal() || !lostDataCentres.contains(dataCentres.getOrDefault(node, "")))
             .collect(Collectors.groupingBy(node -> dataCentres.getOrDefault(node, "")))
             .values()
         : List.of(replicas);

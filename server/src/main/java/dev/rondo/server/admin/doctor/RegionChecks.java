@@ -29,15 +29,13 @@ record RegionChecks(Survey survey, Consumer<Finding> findings) {
     Set<String> reported = new HashSet<>();
     survey
         .answers()
-        .forEach(
-            (node, facts) -> {
-              if (reported.add(node.dataCentre())) { // all nodes of a region report the same lag
-                othersOf(facts)
-                    .filter(
-                        other -> !lost.contains(other.name()) && other.lagMillis() > MAX_LAG_MILLIS)
-                    .forEach(other -> lags(node.dataCentre(), other));
-              }
-            });
+        .forEach((node, facts) -> {
+          if (reported.add(node.dataCentre())) { // all nodes of a region report the same lag
+            othersOf(facts)
+                .filter(other -> !lost.contains(other.name()) && other.lagMillis() > MAX_LAG_MILLIS)
+                .forEach(other -> lags(node.dataCentre(), other));
+          }
+        });
     Optional.ofNullable(survey.facts().get(survey.layout().self()))
         .filter(own -> of(own).isPresent())
         .ifPresent(this::settings);
@@ -55,18 +53,16 @@ record RegionChecks(Survey survey, Consumer<Finding> findings) {
                 .filter(other -> other.name().equals(region) && other.isKnown())
                 .map(Facts.Region::lagMillis)
                 .max(Long::compare)
-                .map(
-                    millis ->
-                        "Its writes of the last %d s may be missing.".formatted(millis / 1000))
+                .map(millis ->
+                    "Its writes of the last %d s may be missing.".formatted(millis / 1000))
                 .stream(),
             survey.facts().values().stream()
                 .flatMap(facts -> diskMillis(facts, region))
                 .min(Long::compare)
-                .map(
-                    millis ->
-                        "With the growth of hints and tombstones, the disks last for %s."
-                            .formatted(
-                                millis > YEAR_MILLIS ? "more than a year" : Words.duration(millis)))
+                .map(millis ->
+                    "With the growth of hints and tombstones, the disks last for %s."
+                        .formatted(
+                            millis > YEAR_MILLIS ? "more than a year" : Words.duration(millis)))
                 .stream());
     findings.accept(
         Check.REGION_UNREACHABLE.found(
@@ -82,10 +78,8 @@ record RegionChecks(Survey survey, Consumer<Finding> findings) {
     long tombstoneBytes = TOMBSTONE_BYTES * of(facts).map(Facts.Regions::tombstones).orElse(0L);
     return othersOf(facts)
         .filter(other -> other.name().equals(region))
-        .map(
-            other ->
-                (long)
-                    (room * other.lagMillis() / Math.max(1, other.hintBytes() + tombstoneBytes)));
+        .map(other ->
+            (long) (room * other.lagMillis() / Math.max(1, other.hintBytes() + tombstoneBytes)));
   }
 
   private void lags(String region, Facts.Region other) {

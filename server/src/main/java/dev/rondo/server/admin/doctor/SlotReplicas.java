@@ -28,14 +28,13 @@ public record SlotReplicas(List<String> nodes, List<Run> runs) {
     return new SlotReplicas(
         nodes.stream().map(NodeId::toString).toList(),
         layout.ranges().stream()
-            .map(
-                range ->
-                    new Run(
-                        range.first(),
-                        range.last(),
-                        range.replicas().stream().map(nodes::indexOf).toList(),
-                        range.replicas().stream().filter(live::contains).count(),
-                        quorums.spare(range.replicas(), live::contains)))
+            .map(range ->
+                new Run(
+                    range.first(),
+                    range.last(),
+                    range.replicas().stream().map(nodes::indexOf).toList(),
+                    range.replicas().stream().filter(live::contains).count(),
+                    quorums.spare(range.replicas(), live::contains)))
             .toList());
   }
 }

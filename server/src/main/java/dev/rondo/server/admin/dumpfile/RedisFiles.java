@@ -129,15 +129,14 @@ public final class RedisFiles {
               + dump);
     }
     return Optional.ofNullable(elsewhere)
-        .map(
-            file ->
-                file
-                    + " is outside the data directory "
-                    + directory
-                    + ". "
-                    + (file.endsWith(dump.getFileName())
-                        ? "To load it, run: rondo import " + file
-                        : importLive));
+        .map(file ->
+            file
+                + " is outside the data directory "
+                + directory
+                + ". "
+                + (file.endsWith(dump.getFileName())
+                    ? "To load it, run: rondo import " + file
+                    : importLive));
   }
 
   private static void warn(String why) {

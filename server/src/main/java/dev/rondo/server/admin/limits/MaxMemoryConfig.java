@@ -133,11 +133,10 @@ public final class MaxMemoryConfig {
       boolean confirms =
           !isActive && changes.stream().anyMatch(change -> LIMITS.stream().anyMatch(change::isOf));
       if (confirms) {
-        background.execute(
-            () -> {
-              confirm();
-              shared.changed(changes, done);
-            });
+        background.execute(() -> {
+          confirm();
+          shared.changed(changes, done);
+        });
       } else {
         shared.changed(changes, done);
       }

@@ -58,14 +58,13 @@ final class CommandCollector implements MultiCollector {
         HistogramSnapshot.builder()
             .name("rondo_command_duration_seconds")
             .help("How long commands took.");
-    stats.forEach(
-        (command, figure) ->
-            histogram.dataPoint(
-                HistogramDataPointSnapshot.builder()
-                    .labels(Labels.of("command", command))
-                    .classicHistogramBuckets(buckets(figure.latency()))
-                    .sum(figure.latency().sumNanos() / NANOS_A_SECOND)
-                    .build()));
+    stats.forEach((command, figure) ->
+        histogram.dataPoint(
+            HistogramDataPointSnapshot.builder()
+                .labels(Labels.of("command", command))
+                .classicHistogramBuckets(buckets(figure.latency()))
+                .sum(figure.latency().sumNanos() / NANOS_A_SECOND)
+                .build()));
     return histogram.build();
   }
 
@@ -83,13 +82,12 @@ final class CommandCollector implements MultiCollector {
   private static <T> CounterSnapshot counter(
       String name, String help, String label, Map<String, T> stats, ToDoubleFunction<T> value) {
     CounterSnapshot.Builder counter = CounterSnapshot.builder().name(name).help(help);
-    stats.forEach(
-        (key, figure) ->
-            counter.dataPoint(
-                CounterDataPointSnapshot.builder()
-                    .labels(Labels.of(label, key))
-                    .value(value.applyAsDouble(figure))
-                    .build()));
+    stats.forEach((key, figure) ->
+        counter.dataPoint(
+            CounterDataPointSnapshot.builder()
+                .labels(Labels.of(label, key))
+                .value(value.applyAsDouble(figure))
+                .build()));
     return counter.build();
   }
 }

@@ -158,16 +158,15 @@ final class InfoActivitySections {
     InfoSection section = new InfoSection("Commandstats");
     stats
         .commands()
-        .forEach(
-            (name, command) ->
-                section.add(
-                    "cmdstat_" + name,
-                    "calls=%d,usec=%d,usec_per_call=%.2f,rejected_calls=%d,failed_calls=%d",
-                    command.calls(),
-                    command.totalMicros(),
-                    command.calls() == 0 ? 0.0 : (double) command.totalMicros() / command.calls(),
-                    command.rejectedCalls(),
-                    command.failedCalls()));
+        .forEach((name, command) ->
+            section.add(
+                "cmdstat_" + name,
+                "calls=%d,usec=%d,usec_per_call=%.2f,rejected_calls=%d,failed_calls=%d",
+                command.calls(),
+                command.totalMicros(),
+                command.calls() == 0 ? 0.0 : (double) command.totalMicros() / command.calls(),
+                command.rejectedCalls(),
+                command.failedCalls()));
     return section;
   }
 
@@ -185,27 +184,24 @@ final class InfoActivitySections {
     if (percentiles != null) {
       stats
           .commands()
-          .forEach(
-              (name, command) -> {
-                if (command.calls() > 0) {
-                  section.addText(
-                      "latency_percentiles_usec_" + name,
-                      latencies(command.latency(), percentiles));
-                }
-              });
+          .forEach((name, command) -> {
+            if (command.calls() > 0) {
+              section.addText(
+                  "latency_percentiles_usec_" + name, latencies(command.latency(), percentiles));
+            }
+          });
     }
     return section;
   }
 
   private static String latencies(LatencyDistribution latency, Percentiles percentiles) {
     return percentiles.values().stream()
-        .map(
-            percentile ->
-                String.format(
-                    Locale.ROOT,
-                    "p%s=%.3f",
-                    Percentiles.name(percentile),
-                    latency.percentileNanos(percentile) / 1000.0))
+        .map(percentile ->
+            String.format(
+                Locale.ROOT,
+                "p%s=%.3f",
+                Percentiles.name(percentile),
+                latency.percentileNanos(percentile) / 1000.0))
         .collect(Collectors.joining(","));
   }
 

@@ -105,9 +105,8 @@ public final class LatencyMonitor {
   /** All events, by name. */
   public synchronized List<History> histories() {
     List<History> histories = new ArrayList<>();
-    events.forEach(
-        (event, series) ->
-            histories.add(new History(event, List.copyOf(series.samples), series.maxMillis)));
+    events.forEach((event, series) ->
+        histories.add(new History(event, List.copyOf(series.samples), series.maxMillis)));
     return histories;
   }
 

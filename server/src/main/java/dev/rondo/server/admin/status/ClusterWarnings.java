@@ -151,10 +151,9 @@ public final class ClusterWarnings {
     ClusterReport now = report.get();
     return now.mayReplace(now.self())
         .filter(lost -> !isReplacing(now.self()))
-        .map(
-            lost ->
-                "this node holds no data, and cannot join while node %s is down. If that node is lost, run: rondo replace %s %s"
-                    .formatted(lost, lost, now.self()));
+        .map(lost ->
+            "this node holds no data, and cannot join while node %s is down. If that node is lost, run: rondo replace %s %s"
+                .formatted(lost, lost, now.self()));
   }
 
   /** Whether this node is already taking the place of a lost one. */

@@ -109,10 +109,9 @@ public final class MemberClusterView implements ClusterView {
     if (topology != null) {
       Stream.of(topology.origin(), topology.target())
           .flatMap(ring -> ring.nodes().stream())
-          .forEach(
-              placed ->
-                  nodes.computeIfAbsent(
-                      placed.id(), id -> unmet(id, placed.dataCentre(), placed.rack())));
+          .forEach(placed ->
+              nodes.computeIfAbsent(
+                  placed.id(), id -> unmet(id, placed.dataCentre(), placed.rack())));
     }
     List<NodeId> donors = node.state().donors();
     donors.forEach(
@@ -198,13 +197,12 @@ public final class MemberClusterView implements ClusterView {
     return node.members().members().stream()
         .filter(member -> !member.hasLeft())
         .map(Member::id)
-        .map(
-            id ->
-                new Facts.Hints(
-                    id.toString(),
-                    hints.count(id.actor()),
-                    hints.bytes(id.actor()),
-                    hints.overflown(id.actor())))
+        .map(id ->
+            new Facts.Hints(
+                id.toString(),
+                hints.count(id.actor()),
+                hints.bytes(id.actor()),
+                hints.overflown(id.actor())))
         .filter(kept -> kept.count() > 0 || kept.isOverflown())
         .toList();
   }

@@ -61,23 +61,21 @@ public final class NodeActivity {
   public Activity.Keys keys() {
     return new Activity.Keys(
         metrics.load().load(MAX_ROWS).keys().stream()
-            .map(
-                hot ->
-                    new Activity.HotKey(
-                        hot.key().database(),
-                        KeyText.of(hot.key().bytes()),
-                        Math.round(hot.operations() - hot.error())))
+            .map(hot ->
+                new Activity.HotKey(
+                    hot.key().database(),
+                    KeyText.of(hot.key().bytes()),
+                    Math.round(hot.operations() - hot.error())))
             .filter(hot -> hot.operations() > 0)
             .toList(),
         bigKeys.largest(MAX_ROWS).stream()
-            .map(
-                big ->
-                    new Activity.LargeKey(
-                        big.key().database(),
-                        KeyText.of(big.key().bytes()),
-                        Json.name(big.type()).replace("sorted-set", "zset"),
-                        big.bytes(),
-                        big.elements()))
+            .map(big ->
+                new Activity.LargeKey(
+                    big.key().database(),
+                    KeyText.of(big.key().bytes()),
+                    Json.name(big.type()).replace("sorted-set", "zset"),
+                    big.bytes(),
+                    big.elements()))
             .toList());
   }
 

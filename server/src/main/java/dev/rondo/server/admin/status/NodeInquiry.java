@@ -71,11 +71,10 @@ public record NodeInquiry(
     }
     return answer
         .thenApply(Optional::of)
-        .exceptionally(
-            cause -> {
-              LOG.debug("node {} gave no answer about {}", node, topic, cause);
-              return Optional.empty();
-            })
+        .exceptionally(cause -> {
+          LOG.debug("node {} gave no answer about {}", node, topic, cause);
+          return Optional.empty();
+        })
         .completeOnTimeout(Optional.empty(), PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
   }
 }

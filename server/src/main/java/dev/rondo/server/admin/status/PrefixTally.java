@@ -37,7 +37,8 @@ final class PrefixTally {
           | \\{? (?:[A-Za-z]{1,2}|[a-z]{1,9}\\d{1,2}) \\}? :
             # the version in Django's keys
           | ^:\\d{1,2}:
-          )""",
+          )\
+          """,
           Pattern.COMMENTS);
 
   /** The sampled keys with one prefix; the estimates include its branches. */

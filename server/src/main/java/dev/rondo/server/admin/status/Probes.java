@@ -122,10 +122,8 @@ public final class Probes {
         .filter(lag -> from.isEmpty() || from.contains(lag.region().name()))
         .filter(lag -> lag.exceeds(maxMillis))
         .findFirst()
-        .map(
-            lag ->
-                new Health(
-                    false, "this region is too far behind '%s'".formatted(lag.region().name())))
+        .map(lag ->
+            new Health(false, "this region is too far behind '%s'".formatted(lag.region().name())))
         .orElseGet(this::ready);
   }
 

@@ -65,13 +65,10 @@ public final class LostAccess implements Users.Listener {
   private static boolean mayListen(Session session, SubscriptionKind kind) {
     List<Selector> selectors = session.access().account().user().selectors();
     return session.subscriptions().names(kind).stream()
-        .allMatch(
-            name ->
-                selectors.stream()
-                    .anyMatch(
-                        selector ->
-                            selector.allowsChannel(
-                                Bytes.of(name), kind == SubscriptionKind.PATTERN)));
+        .allMatch(name ->
+            selectors.stream()
+                .anyMatch(selector ->
+                    selector.allowsChannel(Bytes.of(name), kind == SubscriptionKind.PATTERN)));
   }
 
   @Override

@@ -44,11 +44,10 @@ public final class BitmapCommands {
             .keys(
                 KeySpec.one("RW", "access", "update", "variable_flags")
                     .withNotes("This command allows both access and modification of the key"))
-            .keyFlags(
-                args ->
-                    Bytes.containsWord(args, 2, "SET", "INCRBY")
-                        ? KeySpec.one("RW", "access", "update")
-                        : READ)
+            .keyFlags(args ->
+                Bytes.containsWord(args, 2, "SET", "INCRBY")
+                    ? KeySpec.one("RW", "access", "update")
+                    : READ)
             .since("3.2.0")
             .complexity("O(N) for a value of N bytes")
             .summary("Reads, writes and adds to integers of any width inside a string."),

@@ -112,10 +112,8 @@ public record ClusterReport(
     return new ClusterReport(
         self,
         nodes.stream()
-            .map(
-                node ->
-                    new KnownNode(
-                        change.apply(node.member()), node.status(), node.clockOffsetMillis()))
+            .map(node ->
+                new KnownNode(change.apply(node.member()), node.status(), node.clockOffsetMillis()))
             .toList(),
         epoch,
         ranges,

@@ -149,14 +149,13 @@ final class PlanCommands {
 
   private static void write(Map<String, Object> fields, ReplyWriter out) {
     out.map(fields.size());
-    fields.forEach(
-        (name, value) -> {
-          out.bulk(name);
-          if (value instanceof Long number) {
-            out.integer(number);
-          } else {
-            out.bulk(value.toString());
-          }
-        });
+    fields.forEach((name, value) -> {
+      out.bulk(name);
+      if (value instanceof Long number) {
+        out.integer(number);
+      } else {
+        out.bulk(value.toString());
+      }
+    });
   }
 }

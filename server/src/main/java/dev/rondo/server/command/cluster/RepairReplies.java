@@ -50,11 +50,10 @@ final class RepairReplies {
     stats.put("purged", status.purged());
     return out -> {
       out.map(stats.size());
-      stats.forEach(
-          (name, value) -> {
-            out.bulk(name);
-            out.integer(value);
-          });
+      stats.forEach((name, value) -> {
+        out.bulk(name);
+        out.integer(value);
+      });
     };
   }
 

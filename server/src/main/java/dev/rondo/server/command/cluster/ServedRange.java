@@ -42,13 +42,12 @@ record ServedRange(int first, int last, KnownNode master, List<KnownNode> replic
     List<KnownNode> nodes = new ArrayList<>();
     range
         .replicas()
-        .forEach(
-            id -> {
-              KnownNode node = report.node(id);
-              if (node != null) {
-                nodes.add(node);
-              }
-            });
+        .forEach(id -> {
+          KnownNode node = report.node(id);
+          if (node != null) {
+            nodes.add(node);
+          }
+        });
     if (nodes.isEmpty()) {
       return null;
     }
@@ -61,12 +60,11 @@ record ServedRange(int first, int last, KnownNode master, List<KnownNode> replic
     return nodes.stream()
         .filter(KnownNode::isLive)
         .min(
-            Comparator.comparingInt(
-                node ->
-                    MasterRank.of(
-                        node.dataCentre().equals(here),
-                        node.isCaughtUp(),
-                        node.member().isInFullService())))
+            Comparator.comparingInt(node ->
+                MasterRank.of(
+                    node.dataCentre().equals(here),
+                    node.isCaughtUp(),
+                    node.member().isInFullService())))
         .orElse(nodes.get(0));
   }
 

@@ -59,9 +59,8 @@ final class SlotMap {
     }
     return nodes
         .filter(this::hasDirectPort)
-        .map(
-            node ->
-                new Endpoint(node, ClusterIds.ofReplica(node.id()), node.member().clientAddress()))
+        .map(node ->
+            new Endpoint(node, ClusterIds.ofReplica(node.id()), node.member().clientAddress()))
         .toList();
   }
 

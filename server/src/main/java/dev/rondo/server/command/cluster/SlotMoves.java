@@ -93,12 +93,11 @@ public final class SlotMoves {
     out.bulk("SMIGRATED");
     out.integer(epoch);
     out.array(moves.size());
-    moves.forEach(
-        (move, slots) -> {
-          out.array(3);
-          out.bulk(move.from().toString());
-          out.bulk(move.to().toString());
-          out.bulk(slots);
-        });
+    moves.forEach((move, slots) -> {
+      out.array(3);
+      out.bulk(move.from().toString());
+      out.bulk(move.to().toString());
+      out.bulk(slots);
+    });
   }
 }

@@ -96,11 +96,9 @@ record SlotStats(int first, int last, int order, int limit) {
     List<Integer> slots =
         ServedRange.of(report).stream()
             .filter(range -> range.master().id().equals(report.self()))
-            .flatMap(
-                range ->
-                    IntStream.rangeClosed(
-                            Math.max(first, range.first()), Math.min(last, range.last()))
-                        .boxed())
+            .flatMap(range ->
+                IntStream.rangeClosed(Math.max(first, range.first()), Math.min(last, range.last()))
+                    .boxed())
             .sorted(Comparator.comparingLong(slot -> order * counts[slot]))
             .limit(limit)
             .toList();

@@ -205,15 +205,14 @@ final class TopologyReplies {
     }
     report.mayReplace(node.id()).ifPresent(lost -> fields.put("may-replace", ClusterIds.of(lost)));
     out.map(fields.size());
-    fields.forEach(
-        (name, value) -> {
-          out.bulk(name);
-          if (value instanceof Long number) {
-            out.integer(number);
-          } else {
-            out.bulk(value.toString());
-          }
-        });
+    fields.forEach((name, value) -> {
+      out.bulk(name);
+      if (value instanceof Long number) {
+        out.integer(number);
+      } else {
+        out.bulk(value.toString());
+      }
+    });
   }
 
   private static String word(Enum<?> value) {

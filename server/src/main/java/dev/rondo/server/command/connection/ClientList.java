@@ -81,12 +81,11 @@ final class ClientList {
   /** The clients that watch a key which has changed. */
   private static Set<Session> touched(Map<Session, WatchedKeys> watching, Transaction.View view) {
     Set<Session> touched = new HashSet<>();
-    watching.forEach(
-        (session, watched) -> {
-          if (watched.keys().stream().anyMatch(key -> watched.isTouched(key, view.read(key)))) {
-            touched.add(session);
-          }
-        });
+    watching.forEach((session, watched) -> {
+      if (watched.keys().stream().anyMatch(key -> watched.isTouched(key, view.read(key)))) {
+        touched.add(session);
+      }
+    });
     return touched;
   }
 

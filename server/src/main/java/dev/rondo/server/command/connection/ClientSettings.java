@@ -19,14 +19,13 @@ final class ClientSettings {
 
   static void name(Invocation call) {
     String name = call.session().name();
-    call.reply(
-        out -> {
-          if (name.isEmpty()) {
-            out.nil();
-          } else {
-            out.bulk(name);
-          }
-        });
+    call.reply(out -> {
+      if (name.isEmpty()) {
+        out.nil();
+      } else {
+        out.bulk(name);
+      }
+    });
   }
 
   static void setName(Invocation call) {

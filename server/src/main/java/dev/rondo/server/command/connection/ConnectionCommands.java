@@ -134,12 +134,11 @@ public final class ConnectionCommands {
     }
     if (call.session().isSubscriber()) {
       byte[] message = call.argumentCount() == 1 ? NOTHING : call.argument(1);
-      call.reply(
-          out -> {
-            out.array(2);
-            out.bulk("pong");
-            out.bulk(message);
-          });
+      call.reply(out -> {
+        out.array(2);
+        out.bulk("pong");
+        out.bulk(message);
+      });
     } else if (call.argumentCount() == 1) {
       call.reply(out -> out.simple("PONG"));
     } else {

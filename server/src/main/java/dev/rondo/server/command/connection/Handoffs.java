@@ -70,18 +70,17 @@ public final class Handoffs {
     session.handoff(Handoff.OFF);
     session
         .connection()
-        .push(
-            out -> {
-              out.push(4);
-              out.bulk("MOVING");
-              out.integer(sequence);
-              out.integer(wantsAddress ? ADDRESS_SECONDS : OWN_ADDRESS_SECONDS);
-              if (wantsAddress) {
-                out.bulk(address.toString());
-              } else {
-                out.nil();
-              }
-            });
+        .push(out -> {
+          out.push(4);
+          out.bulk("MOVING");
+          out.integer(sequence);
+          out.integer(wantsAddress ? ADDRESS_SECONDS : OWN_ADDRESS_SECONDS);
+          if (wantsAddress) {
+            out.bulk(address.toString());
+          } else {
+            out.nil();
+          }
+        });
   }
 
   private static boolean mayMove(Session session) {

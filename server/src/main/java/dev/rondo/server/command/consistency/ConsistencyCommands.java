@@ -128,18 +128,17 @@ public final class ConsistencyCommands {
     Decision write =
         firstOf(
             decision(own.write(), CONNECTION), decision(user.write(), byUser), policy.write(keys));
-    call.reply(
-        out -> {
-          out.map(4);
-          out.bulk("read");
-          out.bulk(read.level().toString());
-          out.bulk("read-by");
-          out.bulk(read.by());
-          out.bulk("write");
-          out.bulk(write.level().toString());
-          out.bulk("write-by");
-          out.bulk(write.by());
-        });
+    call.reply(out -> {
+      out.map(4);
+      out.bulk("read");
+      out.bulk(read.level().toString());
+      out.bulk("read-by");
+      out.bulk(read.by());
+      out.bulk("write");
+      out.bulk(write.level().toString());
+      out.bulk("write-by");
+      out.bulk(write.by());
+    });
   }
 
   private static @Nullable Decision decision(@Nullable Level level, String by) {

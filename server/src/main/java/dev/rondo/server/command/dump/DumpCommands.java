@@ -172,19 +172,18 @@ public final class DumpCommands {
    */
   private static Update<Boolean> change(
       Invocation call, RestoreOptions options, LongFunction<Change<Boolean>> contents) {
-    return Update.ofVersion(
-        (current, nowMillis) -> {
-          long ttlMillis = timeToLive(call, options, current);
-          // As in Redis, a huge TTL overflows to a time in the past.
-          long end = options.absoluteTime() ? ttlMillis : ttlMillis + nowMillis;
-          long at = ttlMillis == 0 ? Entry.NO_EXPIRY : Math.min(end, ExpireTime.LATEST_MILLIS);
-          Change<Boolean> put = contents.apply(at);
-          // a replaced key counts as new
-          return at <= nowMillis
-              ? Change.delete(true)
-              : put.as(
-                  current == null ? Events.RESTORE.alone() : List.of(KeyEvent.NEW, Events.RESTORE));
-        });
+    return Update.ofVersion((current, nowMillis) -> {
+      long ttlMillis = timeToLive(call, options, current);
+      // As in Redis, a huge TTL overflows to a time in the past.
+      long end = options.absoluteTime() ? ttlMillis : ttlMillis + nowMillis;
+      long at = ttlMillis == 0 ? Entry.NO_EXPIRY : Math.min(end, ExpireTime.LATEST_MILLIS);
+      Change<Boolean> put = contents.apply(at);
+      // a replaced key counts as new
+      return at <= nowMillis
+          ? Change.delete(true)
+          : put.as(
+              current == null ? Events.RESTORE.alone() : List.of(KeyEvent.NEW, Events.RESTORE));
+    });
   }
 
   /** As in Redis, the key is checked first, then the time, and the payload last. */

@@ -94,9 +94,8 @@ public final class DumpedValue {
     }
     ((HashValue) value)
         .fields()
-        .forEach(
-            field ->
-                edits.put(field.name(), HashFields.encode(field.value(), field.expireAtMillis())));
+        .forEach(field ->
+            edits.put(field.name(), HashFields.encode(field.value(), field.expireAtMillis())));
     return Change.putCollection(result, DataType.HASH, edits, expireAtMillis);
   }
 }

@@ -155,11 +155,10 @@ public final class MigrateCommand {
           options.timeoutMillis(),
           login,
           List.copyOf(dumped.payloads().values()),
-          then(
-              answers ->
-                  call.session()
-                      .connection()
-                      .execute(() -> answered(dumped, login.size(), answers, number))));
+          then(answers ->
+              call.session()
+                  .connection()
+                  .execute(() -> answered(dumped, login.size(), answers, number))));
     }
 
     private int port() {
@@ -191,17 +190,16 @@ public final class MigrateCommand {
     private void delete(
         List<Key> taken, WatchedKeys sent, @Nullable String error, int number, int waits) {
       Completion<List<Key>> deleted =
-          then(
-              changed -> {
-                if (changed.isEmpty() || error != null) {
-                  reply(error);
-                } else if (number == MAX_ROUNDS) {
-                  throw unfinished(
-                      "BUSY a key was changed after every transfer, and is on both servers");
-                } else {
-                  round(changed, true, number + 1);
-                }
-              });
+          then(changed -> {
+            if (changed.isEmpty() || error != null) {
+              reply(error);
+            } else if (number == MAX_ROUNDS) {
+              throw unfinished(
+                  "BUSY a key was changed after every transfer, and is on both servers");
+            } else {
+              round(changed, true, number + 1);
+            }
+          });
       call.keyspace()
           .transact(
               taken,

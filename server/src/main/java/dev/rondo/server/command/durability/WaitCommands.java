@@ -126,12 +126,11 @@ public final class WaitCommands {
     void answer() {
       if (answered.compareAndSet(false, true)) {
         long local = synced ? 1 : 0;
-        call.reply(
-            out -> {
-              out.array(2);
-              out.integer(local);
-              out.integer(REPLICAS_IN_STEP);
-            });
+        call.reply(out -> {
+          out.array(2);
+          out.integer(local);
+          out.integer(REPLICAS_IN_STEP);
+        });
       }
     }
   }

@@ -94,13 +94,12 @@ final class SearchCommands {
 
   private static List<ScoredMember> scored(GeoQuery query, List<Match> matches) {
     return matches.stream()
-        .map(
-            match ->
-                new ScoredMember(
-                    match.member(),
-                    query.storesDistance()
-                        ? match.distanceMeters() / query.unitMeters()
-                        : match.score()))
+        .map(match ->
+            new ScoredMember(
+                match.member(),
+                query.storesDistance()
+                    ? match.distanceMeters() / query.unitMeters()
+                    : match.score()))
         .toList();
   }
 

@@ -59,15 +59,14 @@ public final class EntryCommand {
     }
     Map<String, Object> fields = fields(entry, clock.millis());
     out.map(fields.size());
-    fields.forEach(
-        (name, value) -> {
-          out.bulk(name);
-          if (value instanceof Long number) {
-            out.integer(number);
-          } else {
-            out.bulk(value.toString());
-          }
-        });
+    fields.forEach((name, value) -> {
+      out.bulk(name);
+      if (value instanceof Long number) {
+        out.integer(number);
+      } else {
+        out.bulk(value.toString());
+      }
+    });
   }
 
   /** The fields of the reply, as strings and longs. */

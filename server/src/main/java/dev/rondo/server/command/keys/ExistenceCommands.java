@@ -19,9 +19,8 @@ import java.util.function.BiConsumer;
 /** The commands that test whether keys exist, or delete them. */
 final class ExistenceCommands {
   private static final Update<Boolean> IS_THERE =
-      Update.ofVersion(
-          (current, nowMillis) ->
-              current == null ? Change.keep(false, KeyEvent.MISSED) : Change.keep(true));
+      Update.ofVersion((current, nowMillis) ->
+          current == null ? Change.keep(false, KeyEvent.MISSED) : Change.keep(true));
 
   private static final Update<Boolean> DELETE =
       Update.ofExistence((current, nowMillis) -> Change.delete(current != null));

@@ -78,30 +78,28 @@ final class ExpiryCommands {
     boolean isUnconditional = call.argumentCount() == 3;
     call.update(
         call.key(1),
-        Update.ofVersion(
-            (current, nowMillis) -> {
-              long at = time.resolve(amount, nowMillis, command);
-              if (current == null && at <= nowMillis && isUnconditional) {
-                return Change.delete(false);
-              }
-              if (current == null || !condition.allows(current, at)) {
-                return Change.keep(false);
-              }
-              return at <= nowMillis
-                  ? Change.delete(true)
-                  : Change.expire(true, Math.min(at, ExpireTime.LATEST_MILLIS)).as(Events.EXPIRE);
-            }),
+        Update.ofVersion((current, nowMillis) -> {
+          long at = time.resolve(amount, nowMillis, command);
+          if (current == null && at <= nowMillis && isUnconditional) {
+            return Change.delete(false);
+          }
+          if (current == null || !condition.allows(current, at)) {
+            return Change.keep(false);
+          }
+          return at <= nowMillis
+              ? Change.delete(true)
+              : Change.expire(true, Math.min(at, ExpireTime.LATEST_MILLIS)).as(Events.EXPIRE);
+        }),
         (changed, out) -> out.integer(changed ? 1 : 0));
   }
 
   private static void persist(Invocation call) {
     call.update(
         call.key(1),
-        Update.ofVersion(
-            (current, nowMillis) ->
-                current == null || !current.hasExpiry()
-                    ? Change.keep(false)
-                    : Change.expire(true, Entry.NO_EXPIRY).as(Events.PERSIST)),
+        Update.ofVersion((current, nowMillis) ->
+            current == null || !current.hasExpiry()
+                ? Change.keep(false)
+                : Change.expire(true, Entry.NO_EXPIRY).as(Events.PERSIST)),
         (changed, out) -> out.integer(changed ? 1 : 0));
   }
 

@@ -207,12 +207,11 @@ public final class PubSubCommands {
     Runnable confirmation =
         () -> {
           session.subscriptions().awaitsConfirmation(false);
-          call.replyAlways(
-              out -> {
-                for (int i = 0; i < counts.length; i++) {
-                  confirm(kind.subscribeName(), names.get(i), counts[i], out);
-                }
-              });
+          call.replyAlways(out -> {
+            for (int i = 0; i < counts.length; i++) {
+              confirm(kind.subscribeName(), names.get(i), counts[i], out);
+            }
+          });
         };
     session.subscriptions().awaitsConfirmation(true);
     broadcast.whenSubscribed(kind, names, () -> session.connection().execute(confirmation));
@@ -230,18 +229,17 @@ public final class PubSubCommands {
       counts[i] = own.countLike(kind);
     }
     int left = own.countLike(kind);
-    call.replyAlways(
-        out -> {
-          for (int i = 0; i < counts.length; i++) {
-            confirm(kind.unsubscribeName(), names.get(i), counts[i], out);
-          }
-          if (counts.length == 0) {
-            out.push(3);
-            out.bulk(kind.unsubscribeName());
-            out.nil();
-            out.integer(left);
-          }
-        });
+    call.replyAlways(out -> {
+      for (int i = 0; i < counts.length; i++) {
+        confirm(kind.unsubscribeName(), names.get(i), counts[i], out);
+      }
+      if (counts.length == 0) {
+        out.push(3);
+        out.bulk(kind.unsubscribeName());
+        out.nil();
+        out.integer(left);
+      }
+    });
   }
 
   private static void confirm(String word, String name, int count, ReplyWriter out) {

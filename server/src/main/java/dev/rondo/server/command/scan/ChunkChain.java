@@ -91,20 +91,19 @@ public final class ChunkChain {
       Predicate<ScanChunk> wantsMore,
       Completion<Long> done) {
     AtomicLong next = new AtomicLong(cursor);
-    new Loop(
-            loop ->
-                readChunk.accept(
-                    next.get(),
-                    Completions.then(
-                        done,
-                        chunk -> {
-                          next.set(chunk.nextCursor());
-                          if (wantsMore.test(chunk) && chunk.nextCursor() != ScanChunk.END) {
-                            loop.next();
-                          } else {
-                            done.success(chunk.nextCursor());
-                          }
-                        })))
+    new Loop(loop ->
+        readChunk.accept(
+            next.get(),
+            Completions.then(
+                done,
+                chunk -> {
+                  next.set(chunk.nextCursor());
+                  if (wantsMore.test(chunk) && chunk.nextCursor() != ScanChunk.END) {
+                    loop.next();
+                  } else {
+                    done.success(chunk.nextCursor());
+                  }
+                })))
         .next();
   }
 }

@@ -194,11 +194,10 @@ final class FunctionCommands {
         seen.catalog().libraries().stream()
             .filter(library -> wanted == null || wanted.matches(Bytes.of(library.name())))
             .toList();
-    call.reply(
-        out -> {
-          out.array(shown.size());
-          shown.forEach(library -> show(library, code, out));
-        });
+    call.reply(out -> {
+      out.array(shown.size());
+      shown.forEach(library -> show(library, code, out));
+    });
   }
 
   private static void show(Library library, boolean withCode, ReplyWriter out) {
@@ -238,20 +237,19 @@ final class FunctionCommands {
   void stats(Invocation call) {
     Optional<ScriptThreads.RunningFunction> running = scriptThreads.runningFunction();
     List<Library> all = seen.catalog().libraries();
-    call.reply(
-        out -> {
-          out.map(2);
-          out.bulk("running_script");
-          running.ifPresentOrElse(function -> show(function, out), out::nil);
-          out.bulk("engines");
-          out.map(1);
-          out.bulk(ENGINE);
-          out.map(2);
-          out.bulk("libraries_count");
-          out.integer(all.size());
-          out.bulk("functions_count");
-          out.integer(all.stream().mapToInt(library -> library.functions().size()).sum());
-        });
+    call.reply(out -> {
+      out.map(2);
+      out.bulk("running_script");
+      running.ifPresentOrElse(function -> show(function, out), out::nil);
+      out.bulk("engines");
+      out.map(1);
+      out.bulk(ENGINE);
+      out.map(2);
+      out.bulk("libraries_count");
+      out.integer(all.size());
+      out.bulk("functions_count");
+      out.integer(all.stream().mapToInt(library -> library.functions().size()).sum());
+    });
   }
 
   private static void show(ScriptThreads.RunningFunction running, ReplyWriter out) {

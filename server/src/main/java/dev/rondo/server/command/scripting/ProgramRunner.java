@@ -123,14 +123,10 @@ final class ProgramRunner {
             program.name(), program.sourceBytes(), call.requestBytes(), keys, call.keyspace())) {
       InlineScripts.Run<Ended> run =
           inline.newRun(program.name(), call.consistency(), work, call.answering(reply), onThreads);
-      call.inTurn(
-          turn ->
-              call.keyspace()
-                  .transact(
-                      keys,
-                      call.consistency(),
-                      ofClient(call, Transaction.of(kind, run), turn),
-                      run));
+      call.inTurn(turn ->
+          call.keyspace()
+              .transact(
+                  keys, call.consistency(), ofClient(call, Transaction.of(kind, run), turn), run));
     } else {
       onThreads.run();
     }
@@ -151,14 +147,13 @@ final class ProgramRunner {
   <T> void onScriptThread(
       Invocation call, List<Key> keys, Transaction<T> work, BiConsumer<T, ReplyWriter> reply) {
     if (!(call.keyspace() instanceof TransactionKeyspace)) {
-      call.inTurn(
-          turn ->
-              transactions.run(
-                  call.keyspace(),
-                  keys,
-                  call.consistency(),
-                  ofClient(call, work, turn),
-                  call.answering(reply)));
+      call.inTurn(turn ->
+          transactions.run(
+              call.keyspace(),
+              keys,
+              call.consistency(),
+              ofClient(call, work, turn),
+              call.answering(reply)));
     } else {
       call.transact(keys, work, reply);
     }

@@ -211,13 +211,12 @@ public final class ScriptingCommands {
   }
 
   private void exists(Invocation call) {
-    call.reply(
-        out -> {
-          out.array(call.argumentCount() - 2);
-          for (int i = 2; i < call.argumentCount(); i++) {
-            out.integer(cache.find(call.text(i)) == null ? 0 : 1);
-          }
-        });
+    call.reply(out -> {
+      out.array(call.argumentCount() - 2);
+      for (int i = 2; i < call.argumentCount(); i++) {
+        out.integer(cache.find(call.text(i)) == null ? 0 : 1);
+      }
+    });
   }
 
   private void flush(Invocation call) {

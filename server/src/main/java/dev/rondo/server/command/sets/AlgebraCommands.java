@@ -53,11 +53,10 @@ final class AlgebraCommands {
     members.forEach(edits::add);
     return view.update(
         target,
-        Update.ofVersion(
-            (current, nowMillis) ->
-                members.isEmpty()
-                    ? Change.delete(0)
-                    : Change.putCollection(members.size(), DataType.SET, edits).as(event)));
+        Update.ofVersion((current, nowMillis) ->
+            members.isEmpty()
+                ? Change.delete(0)
+                : Change.putCollection(members.size(), DataType.SET, edits).as(event)));
   }
 
   /** SINTERCARD numkeys key [key ...] [LIMIT limit]. */

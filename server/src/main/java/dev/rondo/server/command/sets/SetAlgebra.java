@@ -52,12 +52,11 @@ final class SetAlgebra {
     TreeSet<byte[]> all = new TreeSet<>(Arrays::compareUnsigned);
     sets.stream()
         .flatMap(Optional::stream)
-        .forEach(
-            set -> {
-              for (int i = 0; i < set.size(); i++) {
-                all.add(set.key(i));
-              }
-            });
+        .forEach(set -> {
+          for (int i = 0; i < set.size(); i++) {
+            all.add(set.key(i));
+          }
+        });
     return List.copyOf(all);
   }
 

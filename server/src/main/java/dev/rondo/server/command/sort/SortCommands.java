@@ -249,10 +249,9 @@ public final class SortCommands {
     List<byte[]> items = new ArrayList<>(values.size());
     values.forEach(value -> items.add(value.orElseGet(() -> new byte[0])));
     ElementEdits edits = ListItems.EMPTY.pushing(items, false);
-    return Update.ofVersion(
-        (current, nowMillis) ->
-            items.isEmpty()
-                ? Change.delete(true)
-                : Change.putCollection(true, DataType.LIST, edits).as(Events.SORTSTORE));
+    return Update.ofVersion((current, nowMillis) ->
+        items.isEmpty()
+            ? Change.delete(true)
+            : Change.putCollection(true, DataType.LIST, edits).as(Events.SORTSTORE));
   }
 }

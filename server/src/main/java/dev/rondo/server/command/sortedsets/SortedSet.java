@@ -146,11 +146,10 @@ public final class SortedSet {
    */
   public static Update<Integer> storing(ElementEdits members, KeyEvent event) {
     int size = members.size();
-    return Update.ofVersion(
-        (current, nowMillis) ->
-            size == 0
-                ? Change.delete(0)
-                : Change.putCollection(size, DataType.SORTED_SET, members).as(event));
+    return Update.ofVersion((current, nowMillis) ->
+        size == 0
+            ? Change.delete(0)
+            : Change.putCollection(size, DataType.SORTED_SET, members).as(event));
   }
 
   private MapElements.Ranked order() {

@@ -135,13 +135,12 @@ final class ReadCommands {
                     isHistory
                         ? readHistory(stream, after.get(stream), current, nowMillis)
                         : readNew(stream, current, nowMillis))
-            .ifPresent(
-                entries ->
-                    all.add(
-                        new Found(
-                            call.argument(options.firstKey() + stream),
-                            entries,
-                            options.claims() && !isHistory)));
+            .ifPresent(entries ->
+                all.add(
+                    new Found(
+                        call.argument(options.firstKey() + stream),
+                        entries,
+                        options.claims() && !isHistory)));
       }
       return all.isEmpty() ? AttemptResult.nothing() : AttemptResult.found(all);
     }

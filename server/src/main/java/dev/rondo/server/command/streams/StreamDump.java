@@ -58,17 +58,15 @@ public final class StreamDump {
     edits.put(StreamKeys.metadata(), stream.metadata().encode());
     stream
         .entries()
-        .forEach(
-            each ->
-                edits.put(StreamKeys.entry(each.getKey()), StreamFields.encode(each.getValue())));
+        .forEach(each ->
+            edits.put(StreamKeys.entry(each.getKey()), StreamFields.encode(each.getValue())));
     for (StreamValue.Group group : stream.groups()) {
       byte[] name = group.name();
       edits.put(StreamKeys.group(name), group.state().encode());
       group
           .consumers()
-          .forEach(
-              each ->
-                  edits.put(StreamKeys.consumer(name, each.getKey()), each.getValue().encode()));
+          .forEach(each ->
+              edits.put(StreamKeys.consumer(name, each.getKey()), each.getValue().encode()));
       for (Map.Entry<StreamId, StreamDelivery> pending : group.pending()) {
         StreamDelivery delivery = pending.getValue();
         edits.put(StreamKeys.pending(name, pending.getKey()), delivery.encode());

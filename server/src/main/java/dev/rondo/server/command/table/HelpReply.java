@@ -20,10 +20,9 @@ public final class HelpReply {
     all.add("HELP");
     all.add("    Prints this help.");
     return call ->
-        call.reply(
-            out -> {
-              out.array(all.size());
-              all.forEach(out::simple);
-            });
+        call.reply(out -> {
+          out.array(all.size());
+          all.forEach(out::simple);
+        });
   }
 }

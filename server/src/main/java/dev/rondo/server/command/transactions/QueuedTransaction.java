@@ -412,11 +412,10 @@ public final class QueuedTransaction {
         Denial denial = queued.denial();
         if (denial == null) {
           inside.hasReported(isRestartable() && completed.get(lengths.size()));
-          view.runPart(
-              () -> {
-                context.run(queued.command(), session, inside, consistency, target);
-                completed.set(lengths.size());
-              });
+          view.runPart(() -> {
+            context.run(queued.command(), session, inside, consistency, target);
+            completed.set(lengths.size());
+          });
         } else {
           context.checks().access().refused(session, denial, Context.MULTI);
           context.refuse(queued.command(), new CommandException(denial.replyInExec()), target);

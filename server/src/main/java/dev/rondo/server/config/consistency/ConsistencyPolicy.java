@@ -74,10 +74,8 @@ public final class ConsistencyPolicy {
       List<ConsistencyRule> rules, Predicate<ConsistencyRule> isWanted) {
     return rules.stream()
         .filter(isWanted)
-        .map(
-            rule ->
-                new Pattern(
-                    GlobPattern.compile(rule.subject().getBytes(StandardCharsets.UTF_8)), rule))
+        .map(rule ->
+            new Pattern(GlobPattern.compile(rule.subject().getBytes(StandardCharsets.UTF_8)), rule))
         .toList();
   }
 

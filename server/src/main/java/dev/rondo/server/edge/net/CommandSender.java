@@ -93,13 +93,12 @@ public final class CommandSender implements OtherServers {
               }
             })
         .connect(address)
-        .addListener(
-            connected -> {
-              if (!connected.isSuccess()) {
-                boolean late = connected.cause() instanceof ConnectTimeoutException;
-                conversation.fail(late ? CONNECTING : WRITING, connected.cause());
-              }
-            });
+        .addListener(connected -> {
+          if (!connected.isSuccess()) {
+            boolean late = connected.cause() instanceof ConnectTimeoutException;
+            conversation.fail(late ? CONNECTING : WRITING, connected.cause());
+          }
+        });
   }
 
   /** One connection, on its event loop. */

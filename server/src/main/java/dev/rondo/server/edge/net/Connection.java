@@ -168,11 +168,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
       release();
       return;
     }
-    runOrClose(
-        () -> {
-          input.end();
-          output.channelClosed();
-        });
+    runOrClose(() -> {
+      input.end();
+      output.channelClosed();
+    });
   }
 
   /**
@@ -279,13 +278,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
 
   @Override
   public void closeIdle() {
-    execute(
-        () -> {
-          if (input.isIdle()) {
-            LOG.debug("closing idle client {}", remoteAddress());
-            closeNow();
-          }
-        });
+    execute(() -> {
+      if (input.isIdle()) {
+        LOG.debug("closing idle client {}", remoteAddress());
+        closeNow();
+      }
+    });
   }
 
   @Override

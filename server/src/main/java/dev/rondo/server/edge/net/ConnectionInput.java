@@ -457,15 +457,14 @@ final class ConnectionInput implements RequestSink {
     @Override
     public void deliverPart(Reply part, Consumer<Boolean> next) {
       // never at once: the request gets its place when its handler has returned
-      connection.executeLater(
-          () -> {
-            if (!connection.isServed()) {
-              next.accept(false);
-              return;
-            }
-            replies.givePart(Objects.requireNonNull(place), part, next);
-            output.enterGate();
-          });
+      connection.executeLater(() -> {
+        if (!connection.isServed()) {
+          next.accept(false);
+          return;
+        }
+        replies.givePart(Objects.requireNonNull(place), part, next);
+        output.enterGate();
+      });
     }
 
     @Override

@@ -38,10 +38,9 @@ final class LingeringClose extends ChannelInboundHandlerAdapter {
       socket.pipeline().addFirst(new LingeringClose());
       SslHandler tls = socket.pipeline().get(SslHandler.class);
       ChannelFuture sent = tls == null ? socket.newSucceededFuture() : tls.closeOutbound();
-      sent.addListener(
-          done -> {
-            ChannelFuture unused = socket.shutdownOutput();
-          });
+      sent.addListener(done -> {
+        ChannelFuture unused = socket.shutdownOutput();
+      });
       socket.read();
     }
   }

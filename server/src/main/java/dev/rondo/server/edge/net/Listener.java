@@ -82,18 +82,17 @@ public final class Listener implements AutoCloseable {
     this.sockets = new ServerSockets(eventLoops.group());
     eventLoops
         .group()
-        .forEach(
-            loop -> {
-              EventLoop eventLoop = (EventLoop) loop;
-              CommitGate gate = eventLoops.gates().of(eventLoop);
-              Lookahead lookahead = new Lookahead(context.dispatcher().keyspace(), eventLoop);
-              RequestWaits waits =
-                  new RequestWaits(context.maxWaitMillis(), System::nanoTime, eventLoop);
-              loops.put(
-                  eventLoop,
-                  new ClientLoop(
-                      loops.size(), lookahead, gate, eventLoops.coalescing(eventLoop), waits));
-            });
+        .forEach(loop -> {
+          EventLoop eventLoop = (EventLoop) loop;
+          CommitGate gate = eventLoops.gates().of(eventLoop);
+          Lookahead lookahead = new Lookahead(context.dispatcher().keyspace(), eventLoop);
+          RequestWaits waits =
+              new RequestWaits(context.maxWaitMillis(), System::nanoTime, eventLoop);
+          loops.put(
+              eventLoop,
+              new ClientLoop(
+                  loops.size(), lookahead, gate, eventLoops.coalescing(eventLoop), waits));
+        });
   }
 
   /**
@@ -197,18 +196,16 @@ public final class Listener implements AutoCloseable {
     isFinishing = true;
     sockets.close();
     ChannelGroup finishing = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-    connections.forEach(
-        (channel, connection) -> {
-          Session session = connection.session();
-          if (!session.closing()) { // the client that sent SHUTDOWN gets no reply
-            finishing.add(channel);
-            connection.execute(
-                () -> {
-                  connection.finish();
-                  endWait.accept(session);
-                });
-          }
+    connections.forEach((channel, connection) -> {
+      Session session = connection.session();
+      if (!session.closing()) { // the client that sent SHUTDOWN gets no reply
+        finishing.add(channel);
+        connection.execute(() -> {
+          connection.finish();
+          endWait.accept(session);
         });
+      }
+    });
     if (!finishing.newCloseFuture().awaitUninterruptibly(limitMillis)) {
       LOG.warn("{} clients are disconnected before their last replies", finishing.size());
     }
@@ -217,12 +214,11 @@ public final class Listener implements AutoCloseable {
   /** Waits until the present clients have disconnected, and returns false if the time is over. */
   public boolean awaitNoClients(long limitMillis) {
     ChannelGroup present = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-    connections.forEach(
-        (channel, connection) -> {
-          if (!connection.session().closing()) {
-            present.add(channel);
-          }
-        });
+    connections.forEach((channel, connection) -> {
+      if (!connection.session().closing()) {
+        present.add(channel);
+      }
+    });
     return present.newCloseFuture().awaitUninterruptibly(limitMillis);
   }
 

@@ -93,11 +93,10 @@ public record NodeAddresses(
     List<InetAddress> told = resolve(announced).toList();
     List<BindAddress> chosen =
         bound.stream()
-            .filter(
-                each ->
-                    each.equals(bound.get(0))
-                        || isLoopback(each.host())
-                        || resolve(each.host()).anyMatch(told::contains))
+            .filter(each ->
+                each.equals(bound.get(0))
+                    || isLoopback(each.host())
+                    || resolve(each.host()).anyMatch(told::contains))
             .toList();
     // behind NAT, any of the others may be the announced one
     return !isLoopback(announced) && chosen.stream().allMatch(each -> isLoopback(each.host()))
@@ -150,11 +149,10 @@ public record NodeAddresses(
   /** Whether the list contains this node's bus, under any of this machine's addresses. */
   public boolean isAmong(List<NodeAddress> buses) {
     return buses.stream()
-        .anyMatch(
-            each ->
-                each.equals(bus)
-                    || ((each.port() == bus.port() || each.port() == bindPort)
-                        && isThisMachine(each.host())));
+        .anyMatch(each ->
+            each.equals(bus)
+                || ((each.port() == bus.port() || each.port() == bindPort)
+                    && isThisMachine(each.host())));
   }
 
   private static boolean isThisMachine(String host) {

@@ -168,13 +168,12 @@ public final class OpenRequests {
     isLate = false;
     waitingProbes.set(loops.size());
     for (Executor loop : loops) {
-      loop.execute(
-          () -> {
-            if (nanoClock.getAsLong() - sentNanos > lateNanos) {
-              isLate = true;
-            }
-            waitingProbes.decrementAndGet();
-          });
+      loop.execute(() -> {
+        if (nanoClock.getAsLong() - sentNanos > lateNanos) {
+          isLate = true;
+        }
+        waitingProbes.decrementAndGet();
+      });
     }
   }
 

@@ -122,11 +122,10 @@ final class ReplySender {
             sent ->
                 session
                     .connection()
-                    .executeLater(
-                        () -> {
-                          awaitsSocket = false;
-                          whenSocketIsFree.run();
-                        }));
+                    .executeLater(() -> {
+                      awaitsSocket = false;
+                      whenSocketIsFree.run();
+                    }));
   }
 
   boolean waitsAtGate() {

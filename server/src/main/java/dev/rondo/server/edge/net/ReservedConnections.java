@@ -47,12 +47,11 @@ final class ReservedConnections {
         .ifPresent(oldest -> oldest.channel.eventLoop().execute(oldest::refuse));
     channel
         .closeFuture()
-        .addListener(
-            closed -> {
-              timeout.cancel(false);
-              applicant.refuse();
-              remove(admitted, channel);
-            });
+        .addListener(closed -> {
+          timeout.cancel(false);
+          applicant.refuse();
+          remove(admitted, channel);
+        });
   }
 
   /** Adds a member, and removes and returns the oldest if there are too many. */
@@ -92,10 +91,9 @@ final class ReservedConnections {
         if (Arrays.equals(first, EMPTY_REQUEST)) {
           decide(admit);
           displace(admitted, channel, MAX_ADMITTED)
-              .ifPresent(
-                  oldest -> {
-                    var unused = oldest.close();
-                  });
+              .ifPresent(oldest -> {
+                var unused = oldest.close();
+              });
           context.pipeline().remove(this);
         } else {
           refuse();

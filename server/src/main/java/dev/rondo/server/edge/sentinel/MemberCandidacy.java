@@ -47,10 +47,9 @@ public record MemberCandidacy(
     List<Member> reachable =
         view.members().stream()
             .filter(each -> each.dataCentre().equals(view.self().dataCentre()))
-            .filter(
-                each ->
-                    each.id().equals(view.self().id())
-                        || view.status(each.id()) != MembershipView.Status.DOWN)
+            .filter(each ->
+                each.id().equals(view.self().id())
+                    || view.status(each.id()) != MembershipView.Status.DOWN)
             .map(each -> isEncrypted ? each.forEncryptedClients() : each)
             .toList();
     return Masters.of(

@@ -72,13 +72,12 @@ final class Ciphers {
     return known.stream()
         .filter(name -> name.equalsIgnoreCase(word) || openSslName(name).equalsIgnoreCase(word))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IOException(
-                    "'%s' is not a supported cipher; there are %s"
-                        .formatted(
-                            word,
-                            String.join(" ", known.stream().map(Ciphers::openSslName).toList()))));
+        .orElseThrow(() ->
+            new IOException(
+                "'%s' is not a supported cipher; there are %s"
+                    .formatted(
+                        word,
+                        String.join(" ", known.stream().map(Ciphers::openSslName).toList()))));
   }
 
   static String openSslName(String javaName) {

@@ -239,13 +239,12 @@ public final class Tls implements AutoCloseable {
     channel.pipeline().addLast(pacing, handler, new PromptFlush());
     handler
         .handshakeFuture()
-        .addListener(
-            done -> {
-              if (done.isSuccess()) {
-                pacing.succeeded();
-                logInByCertificate(handler, logIn);
-              }
-            });
+        .addListener(done -> {
+          if (done.isSuccess()) {
+            pacing.succeeded();
+            logInByCertificate(handler, logIn);
+          }
+        });
   }
 
   private HandshakeQueue newQueue(EventLoop loop) {

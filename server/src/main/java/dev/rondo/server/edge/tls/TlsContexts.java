@@ -234,11 +234,10 @@ public record TlsContexts(
             PROTOCOLS.stream()
                 .filter(word::equalsIgnoreCase)
                 .findFirst()
-                .orElseThrow(
-                    () ->
-                        new IOException(
-                            "tls-protocols: %s is not supported; TLSv1.2 and TLSv1.3 are"
-                                .formatted(word))));
+                .orElseThrow(() ->
+                    new IOException(
+                        "tls-protocols: %s is not supported; TLSv1.2 and TLSv1.3 are"
+                            .formatted(word))));
       }
     }
     return chosen.isEmpty() ? PROTOCOLS : chosen;

@@ -394,14 +394,13 @@ public final class BlockedClients implements Blocking, PutListener {
           .call
           .session()
           .connection()
-          .executeLater(
-              () -> {
-                if (isGone(client)) {
-                  foundNothing(client);
-                } else {
-                  attempt(client);
-                }
-              });
+          .executeLater(() -> {
+            if (isGone(client)) {
+              foundNothing(client);
+            } else {
+              attempt(client);
+            }
+          });
     }
   }
 

@@ -158,31 +158,30 @@ final class Evictor {
   }
 
   private void next() {
-    guarded(
-        () -> {
-          Limits now = limits.get();
-          int scope = exceeded(now);
-          if (scope == NOTHING || fruitless > MAX_FRUITLESS_STEPS) {
-            end();
-            return;
-          }
-          long excessBytes = now.excessBytes(store, scope);
-          holdBack(scope, excessBytes, now.maxBytes(scope));
-          if (choice.scope() == scope
-              && choice.by() == now
-              && clock.millis() < choice.untilMillis()
-              && !choice.candidates().isEmpty()) {
-            evict(choice.candidates(), excessBytes);
-            return;
-          }
-          Search current = search;
-          if (current == null || current.scope != scope) {
-            int slot = Search.randomSlot(coordinates, random);
-            current = new Search(scope, ScanChunk.cursorAt(slot, random.nextInt()));
-            search = current;
-          }
-          read(current);
-        });
+    guarded(() -> {
+      Limits now = limits.get();
+      int scope = exceeded(now);
+      if (scope == NOTHING || fruitless > MAX_FRUITLESS_STEPS) {
+        end();
+        return;
+      }
+      long excessBytes = now.excessBytes(store, scope);
+      holdBack(scope, excessBytes, now.maxBytes(scope));
+      if (choice.scope() == scope
+          && choice.by() == now
+          && clock.millis() < choice.untilMillis()
+          && !choice.candidates().isEmpty()) {
+        evict(choice.candidates(), excessBytes);
+        return;
+      }
+      Search current = search;
+      if (current == null || current.scope != scope) {
+        int slot = Search.randomSlot(coordinates, random);
+        current = new Search(scope, ScanChunk.cursorAt(slot, random.nextInt()));
+        search = current;
+      }
+      read(current);
+    });
   }
 
   /** A scope above its limit that may have evictable keys. */
@@ -340,11 +339,10 @@ final class Evictor {
 
   /** Deletes a key, unless it was written since it was chosen. */
   private static Update<Boolean> deletion(Candidate candidate) {
-    return Update.ofVersion(
-        (current, nowMillis) ->
-            current != null && candidate.isVersionOf(current)
-                ? new Change<>(true, new Change.Delete(true)).as(KeyEvent.EVICTED)
-                : Change.keep(false));
+    return Update.ofVersion((current, nowMillis) ->
+        current != null && candidate.isVersionOf(current)
+            ? new Change<>(true, new Change.Delete(true)).as(KeyEvent.EVICTED)
+            : Change.keep(false));
   }
 
   private void end() {

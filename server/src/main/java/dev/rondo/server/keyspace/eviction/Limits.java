@@ -56,11 +56,10 @@ public final class Limits {
     }
     this.patterns =
         ofPatterns.stream()
-            .map(
-                rule ->
-                    new Pattern(
-                        GlobPattern.compile(rule.subject().getBytes(StandardCharsets.UTF_8)),
-                        rule.policy() == null ? policy : rule.policy()))
+            .map(rule ->
+                new Pattern(
+                    GlobPattern.compile(rule.subject().getBytes(StandardCharsets.UTF_8)),
+                    rule.policy() == null ? policy : rule.policy()))
             .toList();
     this.scopes =
         IntStream.concat(IntStream.range(0, databases), IntStream.of(ALL_DATABASES))

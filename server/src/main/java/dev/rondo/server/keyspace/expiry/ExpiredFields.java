@@ -59,15 +59,14 @@ public final class ExpiredFields {
     }
     CompletableFuture<Boolean> ended = new CompletableFuture<>();
     var unused =
-        ended.whenComplete(
-            (removed, failure) -> {
-              writes.release();
-              if (failure == null) {
-                removeNext();
-              } else {
-                LOG.debug("the expired fields of a hash stay for now", failure);
-              }
-            });
+        ended.whenComplete((removed, failure) -> {
+          writes.release();
+          if (failure == null) {
+            removeNext();
+          } else {
+            LOG.debug("the expired fields of a hash stay for now", failure);
+          }
+        });
     Completion<Boolean> done = Completions.of(ended::complete, ended::completeExceptionally);
     // a thread of the store may wait for the pages of a large hash, and commits afterwards
     store.execute(

@@ -124,11 +124,10 @@ final class DumpRecords {
       in.skipStrings(1);
       in.repeat(() -> in.skipLengths(2));
     } else {
-      in.repeat(
-          () -> {
-            in.skip(Integer.BYTES);
-            skipModuleFields();
-          });
+      in.repeat(() -> {
+        in.skip(Integer.BYTES);
+        skipModuleFields();
+      });
     }
   }
 
@@ -180,12 +179,11 @@ final class DumpRecords {
 
   /** Skips a count, and so many items of lengths, strings and fixed bytes. */
   private void skipItems(int lengths, int strings, int bytes) throws IOException {
-    in.repeat(
-        () -> {
-          in.skipLengths(lengths);
-          in.skipStrings(strings);
-          in.skip(bytes);
-        });
+    in.repeat(() -> {
+      in.skipLengths(lengths);
+      in.skipStrings(strings);
+      in.skip(bytes);
+    });
   }
 
   private void skipMemberWithText() throws IOException {
@@ -201,15 +199,13 @@ final class DumpRecords {
     in.repeat(() -> skipGroup(type));
     if (type >= RdbType.STREAM_4) {
       in.skipLengths(2);
-      in.repeat(
-          () -> {
-            in.skipStrings(1);
-            in.repeat(
-                () -> {
-                  in.skipStrings(1);
-                  in.skipLengths(2);
-                });
-          });
+      in.repeat(() -> {
+        in.skipStrings(1);
+        in.repeat(() -> {
+          in.skipStrings(1);
+          in.skipLengths(2);
+        });
+      });
       in.skipLengths(2);
     }
   }
@@ -217,17 +213,15 @@ final class DumpRecords {
   private void skipGroup(int type) throws IOException {
     in.skipStrings(1);
     in.skipLengths(type == RdbType.STREAM_1 ? 2 : 3);
-    in.repeat(
-        () -> {
-          in.skip(StreamId.BYTES + Long.BYTES);
-          in.skipLengths(1);
-        });
-    in.repeat(
-        () -> {
-          in.skipStrings(1);
-          in.skip(type >= RdbType.STREAM_3 ? 2 * Long.BYTES : Long.BYTES);
-          skipItems(0, 0, StreamId.BYTES);
-        });
+    in.repeat(() -> {
+      in.skip(StreamId.BYTES + Long.BYTES);
+      in.skipLengths(1);
+    });
+    in.repeat(() -> {
+      in.skipStrings(1);
+      in.skip(type >= RdbType.STREAM_3 ? 2 * Long.BYTES : Long.BYTES);
+      skipItems(0, 0, StreamId.BYTES);
+    });
     if (type >= RdbType.STREAM_5) {
       skipItems(0, 0, StreamId.BYTES);
     }

@@ -87,11 +87,10 @@ final class RdbStreamReader {
    */
   void readInParts(Consumer<RestoredValue> parts) {
     parts.accept(
-        read(
-            () -> {
-              parts.accept(new StreamValue(List.copyOf(entries), StreamMetadata.NONE, List.of()));
-              entries.clear();
-            }));
+        read(() -> {
+          parts.accept(new StreamValue(List.copyOf(entries), StreamMetadata.NONE, List.of()));
+          entries.clear();
+        }));
   }
 
   private StreamValue read(Runnable afterBlock) {

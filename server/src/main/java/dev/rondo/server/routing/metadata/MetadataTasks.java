@@ -35,21 +35,20 @@ record MetadataTasks(Metadata metadata, Executor background) {
 
   <T> void run(Supplier<T> task, Completion<T> done) {
     try {
-      background.execute(
-          () -> {
-            T result;
-            try {
-              result = task.get();
-            } catch (ClusterException e) {
-              done.failure(e);
-              return;
-            } catch (RuntimeException e) {
-              LOG.warn("metadata could not be exchanged", e);
-              done.failure(e);
-              return;
-            }
-            done.success(result);
-          });
+      background.execute(() -> {
+        T result;
+        try {
+          result = task.get();
+        } catch (ClusterException e) {
+          done.failure(e);
+          return;
+        } catch (RuntimeException e) {
+          LOG.warn("metadata could not be exchanged", e);
+          done.failure(e);
+          return;
+        }
+        done.success(result);
+      });
     } catch (RejectedExecutionException e) {
       done.failure(e);
     }

@@ -112,20 +112,18 @@ public final class Peers {
       BooleanSupplier isWanted,
       Completion<T> done) {
     ForwardRetries retries = new ForwardRetries(this);
-    new Loop(
-            loop ->
-                ask(
-                    node,
-                    request,
-                    decoder,
-                    Completions.of(
-                        done::success,
-                        cause -> {
-                          if (!isWanted.getAsBoolean()
-                              || !retries.schedule(cause, true, loop::next)) {
-                            done.failure(cause);
-                          }
-                        })))
+    new Loop(loop ->
+        ask(
+            node,
+            request,
+            decoder,
+            Completions.of(
+                done::success,
+                cause -> {
+                  if (!isWanted.getAsBoolean() || !retries.schedule(cause, true, loop::next)) {
+                    done.failure(cause);
+                  }
+                })))
         .next();
   }
 

@@ -17,15 +17,14 @@ public record RequestChecks(ClientPause pause, InstantSource clock, int database
 
   /** Continues when CLIENT PAUSE ends, unless the request has timed out. */
   public void afterPause(long deadlineMillis, Runnable goOn, Completion<byte[]> done) {
-    pause.whenOver(
-        () -> {
-          if (clock.millis() > deadlineMillis) {
-            done.failure(
-                new ClusterException(
-                    ClusterException.Kind.UNAVAILABLE, "commands are held back by CLIENT PAUSE"));
-          } else {
-            goOn.run();
-          }
-        });
+    pause.whenOver(() -> {
+      if (clock.millis() > deadlineMillis) {
+        done.failure(
+            new ClusterException(
+                ClusterException.Kind.UNAVAILABLE, "commands are held back by CLIENT PAUSE"));
+      } else {
+        goOn.run();
+      }
+    });
   }
 }

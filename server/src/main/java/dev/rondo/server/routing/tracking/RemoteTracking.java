@@ -148,14 +148,13 @@ public final class RemoteTracking implements PutListener {
     }
     List<NodeId> holders = state.replicas(key.slot());
     long now = peers.nanoTime();
-    watchers.forEach(
-        (node, watcher) -> {
-          if (watcher.untilNanos() - now <= 0) {
-            watchers.remove(node, watcher);
-          } else if (!holders.contains(node)) {
-            watcher.outbox().add(key.bytes());
-          }
-        });
+    watchers.forEach((node, watcher) -> {
+      if (watcher.untilNanos() - now <= 0) {
+        watchers.remove(node, watcher);
+      } else if (!holders.contains(node)) {
+        watcher.outbox().add(key.bytes());
+      }
+    });
   }
 
   // As a watcher.

@@ -43,19 +43,18 @@ final class Invalidations {
 
   private static void push(Session to, boolean redirected, @Nullable List<byte[]> keys) {
     to.connection()
-        .invalidate(
-            out -> {
-              if (to.respVersion() == RespVersion.RESP3) {
-                out.push(2);
-                out.bulk("invalidate");
-                keys(keys, out);
-              } else if (redirected && to.subscriptions().any()) {
-                out.push(3);
-                out.bulk(SubscriptionKind.CHANNEL.messageName());
-                out.bulk(CHANNEL);
-                keys(keys, out);
-              }
-            });
+        .invalidate(out -> {
+          if (to.respVersion() == RespVersion.RESP3) {
+            out.push(2);
+            out.bulk("invalidate");
+            keys(keys, out);
+          } else if (redirected && to.subscriptions().any()) {
+            out.push(3);
+            out.bulk(SubscriptionKind.CHANNEL.messageName());
+            out.bulk(CHANNEL);
+            keys(keys, out);
+          }
+        });
   }
 
   private static void keys(@Nullable List<byte[]> keys, ReplyWriter out) {
@@ -71,13 +70,12 @@ final class Invalidations {
     session.caching().redirectionBroken(true);
     session
         .connection()
-        .pushBehindReplies(
-            out -> {
-              if (session.respVersion() == RespVersion.RESP3) {
-                out.push(2);
-                out.bulk("tracking-redir-broken");
-                out.integer(redirect);
-              }
-            });
+        .pushBehindReplies(out -> {
+          if (session.respVersion() == RespVersion.RESP3) {
+            out.push(2);
+            out.bulk("tracking-redir-broken");
+            out.integer(redirect);
+          }
+        });
   }
 }

@@ -226,12 +226,11 @@ public final class TrackedKeys implements PutListener, ReadTracker {
       }
     }
     read.forEach(this::notifyReader);
-    clients.forEach(
-        (session, options) -> {
-          if (options.broadcast()) {
-            invalidations.send(session, options, null);
-          }
-        });
+    clients.forEach((session, options) -> {
+      if (options.broadcast()) {
+        invalidations.send(session, options, null);
+      }
+    });
   }
 
   private void notifyReader(long id, List<byte[]> keys) {
@@ -291,14 +290,13 @@ public final class TrackedKeys implements PutListener, ReadTracker {
         });
     if (broadcasting) {
       String text = new String(name.bytes(), StandardCharsets.ISO_8859_1);
-      clients.forEach(
-          (session, options) -> {
-            if (options.prefixes().stream().anyMatch(text::startsWith)
-                && session.access().account().mayRead(name.bytes())
-                && !isSpared.test(session.id())) {
-              invalidate(session, options, name, origin);
-            }
-          });
+      clients.forEach((session, options) -> {
+        if (options.prefixes().stream().anyMatch(text::startsWith)
+            && session.access().account().mayRead(name.bytes())
+            && !isSpared.test(session.id())) {
+          invalidate(session, options, name, origin);
+        }
+      });
     }
   }
 

@@ -161,19 +161,18 @@ public final class Bench {
   }
 
   private void run(Stage next) {
-    loop.runWhile(
-        () -> {
-          if (stage == null) {
-            stage = next;
-            IntStream.range(0, load.clients()).forEach(next::idle);
-          }
-          if (loop.nanos() - maintainedNanos >= MAINTENANCE_NANOS) {
-            maintainedNanos = loop.nanos();
-            Arrays.stream(clients).forEach(Client::maintain);
-          }
-          stage = next.tick() || open > 0 ? next : null;
-          return stage != null;
-        });
+    loop.runWhile(() -> {
+      if (stage == null) {
+        stage = next;
+        IntStream.range(0, load.clients()).forEach(next::idle);
+      }
+      if (loop.nanos() - maintainedNanos >= MAINTENANCE_NANOS) {
+        maintainedNanos = loop.nanos();
+        Arrays.stream(clients).forEach(Client::maintain);
+      }
+      stage = next.tick() || open > 0 ? next : null;
+      return stage != null;
+    });
   }
 
   private abstract class Stage {

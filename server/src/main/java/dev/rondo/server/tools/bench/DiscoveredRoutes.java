@@ -74,10 +74,9 @@ public final class DiscoveredRoutes implements Routes {
         };
     List<ServerAddress> seeds =
         sentinels.stream()
-            .map(
-                at ->
-                    new ServerAddress(
-                        at.host(), at.port(), "", password, at.encryption(), at.timeoutMillis()))
+            .map(at ->
+                new ServerAddress(
+                    at.host(), at.port(), "", password, at.encryption(), at.timeoutMillis()))
             .toList();
     return new DiscoveredRoutes(seeds, false, query, log).start(SENTINEL_MILLIS);
   }

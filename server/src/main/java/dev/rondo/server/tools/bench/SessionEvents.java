@@ -84,13 +84,12 @@ public final class SessionEvents implements AutoCloseable {
   public void close() {
     isClosed = true;
     subscribers.forEach(RedisConnection::close);
-    previous.forEach(
-        (server, value) -> {
-          try {
-            call(server, "CONFIG", "SET", SETTING, value);
-          } catch (IOException e) {
-            log.accept("cannot restore " + SETTING + " of " + server + ": " + e.getMessage());
-          }
-        });
+    previous.forEach((server, value) -> {
+      try {
+        call(server, "CONFIG", "SET", SETTING, value);
+      } catch (IOException e) {
+        log.accept("cannot restore " + SETTING + " of " + server + ": " + e.getMessage());
+      }
+    });
   }
 }

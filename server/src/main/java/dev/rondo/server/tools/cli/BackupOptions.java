@@ -57,20 +57,19 @@ final class BackupOptions {
   OpenBackup open(PrintWriter err) throws IOException, InterruptedException {
     ProgressLine display = ProgressLine.on(err);
     try {
-      return repositories.read(
-          all -> {
-            BackupSet backup = choose(all, err);
-            requireAllKeys(backup, err);
-            return OpenBackup.of(
-                backup,
-                workDirectory,
-                (activity, bytes, allBytes) ->
-                    display.show(
-                        activity,
-                        (double) bytes / allBytes,
-                        "%,d of %,d MB".formatted(bytes >> 20, allBytes >> 20),
-                        ""));
-          });
+      return repositories.read(all -> {
+        BackupSet backup = choose(all, err);
+        requireAllKeys(backup, err);
+        return OpenBackup.of(
+            backup,
+            workDirectory,
+            (activity, bytes, allBytes) ->
+                display.show(
+                    activity,
+                    (double) bytes / allBytes,
+                    "%,d of %,d MB".formatted(bytes >> 20, allBytes >> 20),
+                    ""));
+      });
     } finally {
       display.end();
     }
@@ -98,11 +97,10 @@ final class BackupOptions {
       return all.stream()
           .filter(backup -> backup.name().equals(name))
           .findFirst()
-          .orElseThrow(
-              () ->
-                  new BackupException(
-                      "there is no backup %s, but %s"
-                          .formatted(name, all.stream().map(BackupSet::name).toList())));
+          .orElseThrow(() ->
+              new BackupException(
+                  "there is no backup %s, but %s"
+                      .formatted(name, all.stream().map(BackupSet::name).toList())));
     }
     // a damaged backup may have been complete, so it is not passed over
     BackupSet chosen =
@@ -130,9 +128,8 @@ final class BackupOptions {
     }
     backup
         .region()
-        .ifPresent(
-            region ->
-                err.println("rondo: warning: this backup has only the data centre " + region));
+        .ifPresent(region ->
+            err.println("rondo: warning: this backup has only the data centre " + region));
     List<String> missing = backup.missingNodes();
     if (missing.isEmpty()) {
       return;

@@ -126,10 +126,9 @@ final class BackupRun {
         }
         snapshot
             .failures()
-            .forEach(
-                (address, cause) ->
-                    warnings.accept(
-                        "trying again, because " + address + " failed: " + cause.getMessage()));
+            .forEach((address, cause) ->
+                warnings.accept(
+                    "trying again, because " + address + " failed: " + cause.getMessage()));
       }
       sleeper.sleep(BACKOFF);
     }
@@ -218,9 +217,8 @@ final class BackupRun {
       // old backups are deleted only once the new one is complete in all repositories
       if (!keep.isEmpty() && snapshot.failures().isEmpty()) {
         undeleted = snapshot.commit(summary.encode(), keep);
-        undeleted.forEach(
-            (address, cause) ->
-                warnings.accept(address + " cannot delete old backups: " + cause.getMessage()));
+        undeleted.forEach((address, cause) ->
+            warnings.accept(address + " cannot delete old backups: " + cause.getMessage()));
       }
     }
     return new Result(

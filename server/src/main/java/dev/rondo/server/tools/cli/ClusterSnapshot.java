@@ -202,30 +202,28 @@ final class ClusterSnapshot implements AutoCloseable {
   /** Sends a request to all participants that have not failed, and then reads their replies. */
   private Map<Address, RedisValue> askAll(boolean takesLong, String[] request) {
     Map<Address, RedisConnection> asked = new LinkedHashMap<>();
-    participants.forEach(
-        (address, participant) -> {
-          RedisConnection connection = takesLong ? participant.writing() : participant.steps();
-          try {
-            if (!failures.containsKey(address)) {
-              connection.send(request);
-              connection.flush();
-              asked.put(address, connection);
-            }
-          } catch (IOException e) {
-            failures.put(address, e);
-          }
-        });
+    participants.forEach((address, participant) -> {
+      RedisConnection connection = takesLong ? participant.writing() : participant.steps();
+      try {
+        if (!failures.containsKey(address)) {
+          connection.send(request);
+          connection.flush();
+          asked.put(address, connection);
+        }
+      } catch (IOException e) {
+        failures.put(address, e);
+      }
+    });
     Map<Address, RedisValue> replies = new LinkedHashMap<>();
-    asked.forEach(
-        (address, connection) -> {
-          try {
-            RedisValue reply = connection.read();
-            connection.throwIfError(reply);
-            replies.put(address, reply);
-          } catch (IOException e) {
-            failures.put(address, e);
-          }
-        });
+    asked.forEach((address, connection) -> {
+      try {
+        RedisValue reply = connection.read();
+        connection.throwIfError(reply);
+        replies.put(address, reply);
+      } catch (IOException e) {
+        failures.put(address, e);
+      }
+    });
     return replies;
   }
 

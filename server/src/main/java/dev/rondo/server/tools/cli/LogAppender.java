@@ -46,12 +46,11 @@ final class LogAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
   static void flushAll() {
     if (LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME) instanceof Logger root) {
       root.iteratorForAppenders()
-          .forEachRemaining(
-              appender -> {
-                if (appender instanceof LogAppender own) {
-                  own.output.writeWaiting();
-                }
-              });
+          .forEachRemaining(appender -> {
+            if (appender instanceof LogAppender own) {
+              own.output.writeWaiting();
+            }
+          });
     }
   }
 

@@ -122,10 +122,9 @@ final class RestoreCommand implements Callable<Integer> {
     SavedSettings all =
         source
             .settings()
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        title(source) + " has no users and settings; omit --users and --settings"));
+            .orElseThrow(() ->
+                new IOException(
+                    title(source) + " has no users and settings; omit --users and --settings"));
     return SavedSettings.of(users ? all.users() : List.of(), settings ? all.settings() : Map.of());
   }
 

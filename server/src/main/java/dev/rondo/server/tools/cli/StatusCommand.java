@@ -99,11 +99,9 @@ final class StatusCommand implements Callable<Integer> {
   /** The command that lets a waiting node take the place of one that is down. */
   private Optional<String> replacement(Map<String, Object> row) {
     return Optional.ofNullable(row.get(REPLACE_COMMAND))
-        .map(
-            command ->
-                "%s cannot join while a node is down. If that node is lost, run: %s"
-                    .formatted(
-                        row.get("address"), NodeOptions.addressed(command.toString(), spec)));
+        .map(command ->
+            "%s cannot join while a node is down. If that node is lost, run: %s"
+                .formatted(row.get("address"), NodeOptions.addressed(command.toString(), spec)));
   }
 
   /** A warning about a node whose clock differs from the majority's. */

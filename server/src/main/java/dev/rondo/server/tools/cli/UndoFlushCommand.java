@@ -117,12 +117,11 @@ final class UndoFlushCommand implements Callable<Integer> {
     return all.stream()
         .filter(each -> wanted == null || each.flush().time() == wanted)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IOException(
-                    (wanted == null ? "no flush is retained" : "this flush is not retained")
-                        + ", so nothing was restored. Flushed data is discarded after"
-                        + " flush-undo-time, and when disk space is short"));
+        .orElseThrow(() ->
+            new IOException(
+                (wanted == null ? "no flush is retained" : "this flush is not retained")
+                    + ", so nothing was restored. Flushed data is discarded after"
+                    + " flush-undo-time, and when disk space is short"));
   }
 
   /** Whether the undo of one flush also undoes another. */

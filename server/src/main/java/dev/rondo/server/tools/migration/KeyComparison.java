@@ -72,13 +72,12 @@ final class KeyComparison implements Closeable {
     Map<Key, @Nullable Seen> expected = new HashMap<>();
     source.read((key, payload, expiry) -> expected.put(key, see(payload, expiry, horizonMillis)));
     List<Key> differing = new ArrayList<>();
-    actual.complete(
-        (inTarget, payload, expiry) -> {
-          Key key = selection.inSource(inTarget);
-          if (!areEqual(expected.get(key), see(payload, expiry, horizonMillis))) {
-            differing.add(key);
-          }
-        });
+    actual.complete((inTarget, payload, expiry) -> {
+      Key key = selection.inSource(inTarget);
+      if (!areEqual(expected.get(key), see(payload, expiry, horizonMillis))) {
+        differing.add(key);
+      }
+    });
     return differing;
   }
 

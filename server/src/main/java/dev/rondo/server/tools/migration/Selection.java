@@ -26,18 +26,17 @@ public final class Selection {
     this.patterns = List.copyOf(patterns);
     this.compiled =
         patterns.stream().map(text -> GlobPattern.compile(text.getBytes(UTF_8))).toList();
-    targets.forEach(
-        (source, target) -> {
-          if (Math.max(source, target) >= Server.MAX_DATABASES) {
-            throw new IllegalArgumentException("there is no database " + Math.max(source, target));
-          }
-          Integer other = sources.put(target, source);
-          if (other != null) {
-            throw new IllegalArgumentException(
-                "databases %d and %d cannot both be copied to database %d"
-                    .formatted(other, source, target));
-          }
-        });
+    targets.forEach((source, target) -> {
+      if (Math.max(source, target) >= Server.MAX_DATABASES) {
+        throw new IllegalArgumentException("there is no database " + Math.max(source, target));
+      }
+      Integer other = sources.put(target, source);
+      if (other != null) {
+        throw new IllegalArgumentException(
+            "databases %d and %d cannot both be copied to database %d"
+                .formatted(other, source, target));
+      }
+    });
   }
 
   boolean isEverything() {

@@ -63,11 +63,10 @@ final class SpaceSavingTest {
       assertThat(each.weight()).as("seed " + seed).isGreaterThanOrEqualTo(truth);
       assertThat(each.weight() - each.error()).as("seed " + seed).isLessThanOrEqualTo(truth);
     }
-    exact.forEach(
-        (item, count) -> {
-          if (count > total / 64) {
-            assertThat(all).as("seed " + seed).anyMatch(each -> each.item().equals(item));
-          }
-        });
+    exact.forEach((item, count) -> {
+      if (count > total / 64) {
+        assertThat(all).as("seed " + seed).anyMatch(each -> each.item().equals(item));
+      }
+    });
   }
 }

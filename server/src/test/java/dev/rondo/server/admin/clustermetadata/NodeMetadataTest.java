@@ -42,7 +42,8 @@ class NodeMetadataTest {
     one.save();
     String legacy =
         """
-      {"version":1,"sections":{"commands":{"2-1":{"time":2,"node":1,"text":"FLUSHALL","user":"ada"}},"settings":{"hz":{"time":1,"node":1}}}}""";
+        {"version":1,"sections":{"commands":{"2-1":{"time":2,"node":1,"text":"FLUSHALL","user":"ada"}},"settings":{"hz":{"time":1,"node":1}}}}\
+        """;
     assertThat(LegacyFormat.LOGBOOK.decode(legacy.getBytes(UTF_8))).isEqualTo(file.load());
     assertThat(new Metadata(file, time::get, 1).items()).isEqualTo(one.items());
   }
@@ -102,11 +103,10 @@ class NodeMetadataTest {
   @Test
   void refusedSettingIsNotShared() {
     SharedSettings first = settings(one, Config.defaults());
-    assertThatThrownBy(
-            () ->
-                first.share(
-                    List.of(new Config.Change("timeout", "7"), new Config.Change("hz", "x")),
-                    any -> true))
+    assertThatThrownBy(() ->
+            first.share(
+                List.of(new Config.Change("timeout", "7"), new Config.Change("hz", "x")),
+                any -> true))
         .isInstanceOf(ConfigException.class);
     assertThat(first.values()).isEmpty();
   }

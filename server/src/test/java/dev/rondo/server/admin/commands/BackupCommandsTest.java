@@ -42,19 +42,18 @@ final class BackupCommandsTest {
   @BeforeEach
   void open() {
     node =
-        CommandHarness.open(
-            clock ->
-                new BackupCommands(
-                        new NodeBackups(
-                            new BackupTarget(
-                                directory.resolve("backups").toString(), S3Endpoint.DEFAULT),
-                            new BackupWriter(
-                                directory.resolve("staging"),
-                                new FakeSource("000000000000000a", "a"),
-                                clock),
-                            Runnable::run,
-                            () -> {}))
-                    .rows());
+        CommandHarness.open(clock ->
+            new BackupCommands(
+                    new NodeBackups(
+                        new BackupTarget(
+                            directory.resolve("backups").toString(), S3Endpoint.DEFAULT),
+                        new BackupWriter(
+                            directory.resolve("staging"),
+                            new FakeSource("000000000000000a", "a"),
+                            clock),
+                        Runnable::run,
+                        () -> {}))
+                .rows());
   }
 
   @AfterEach

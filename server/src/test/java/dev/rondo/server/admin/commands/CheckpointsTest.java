@@ -103,13 +103,12 @@ final class CheckpointsTest {
   void failedBackupIsReportedAndRemovedLater() throws IOException {
     List<Boolean> fails = new ArrayList<>(List.of(true));
     Checkpoints checkpoints =
-        checkpoints(
-            target -> {
-              copy(target);
-              if (fails.get(0)) {
-                throw StoreException.diskFull("no room");
-              }
-            });
+        checkpoints(target -> {
+          copy(target);
+          if (fails.get(0)) {
+            throw StoreException.diskFull("no room");
+          }
+        });
     long begin = clock.millis();
     clock.advanceMillis(1000);
     save(checkpoints);
@@ -157,13 +156,12 @@ final class CheckpointsTest {
   @Test
   void changesAreUnsavedUntilACheckpointThatBeganLaterIsComplete() {
     Checkpoints checkpoints =
-        checkpoints(
-            target -> {
-              if (changes.addAndGet(2) < 8) {
-                throw new IllegalStateException("the disk is full");
-              }
-              copy(target);
-            });
+        checkpoints(target -> {
+          if (changes.addAndGet(2) < 8) {
+            throw new IllegalStateException("the disk is full");
+          }
+          copy(target);
+        });
     changes.set(5);
     for (long unsaved : List.of(7L, 2L)) {
       checkpoints.start(failure -> {});
@@ -175,10 +173,9 @@ final class CheckpointsTest {
   @Test
   void aRewriteOfTheLogShowsItsProgressAndItsFailure() {
     Checkpoints checkpoints =
-        checkpoints(
-            target -> {
-              throw new IllegalStateException("the disk is full");
-            });
+        checkpoints(target -> {
+          throw new IllegalStateException("the disk is full");
+        });
     checkpoints.startLogRewrite();
     assertThat(checkpoints.logRewrites()).isEqualTo(new Checkpoints.LogRewrites(true, 1, 0));
     work.remove().run();

@@ -48,7 +48,8 @@ class HistoryTest {
             "summaries":[{"time-millis":300000,"requests":20,"errors":2,"latency-micros":9,\
             "reads":8,"disk-reads":4,"disk-bytes":7,"processor-permille":9,"capacity-permille":9,\
             "keys":7,"resident-bytes":9,"node-memory-bytes":512,"error-codes":{"OOM":2},\
-            "span-millis":10000}]}""");
+            "span-millis":10000}]}\
+            """);
     assertThat(JsonReader.read(text, Samples.class)).isEqualTo(history.after(295_000));
   }
 
@@ -82,7 +83,8 @@ class HistoryTest {
         JsonReader.read(
             """
             {"samples":[{"time-millis":5000,"requests":1,"errors":1,"latency-micros":1,"reads":1,\
-            "disk-reads":1,"disk-bytes":1,"processor-permille":1,"capacity-permille":1,"keys":1}]}""",
+            "disk-reads":1,"disk-bytes":1,"processor-permille":1,"capacity-permille":1,"keys":1}]}\
+            """,
             Samples.class));
 
     assertThat(history.after(0).samples()).extracting(Sample::errors).containsExactly(1L);

@@ -34,7 +34,8 @@ class VerdictTest {
       "limits":[],"max-clients":100,\
       "repair":{"slots-done":1,"slots":2,"is-urgent":false,"differences":0,"age-millis":4,"interval-millis":5},\
       "move":{"slots-done":1,"slots":2,"still-millis":600000,"bytes":1,"millis":1},\
-      "backup-millis":0,"backup-max-age-millis":129600000,"is-bus-open":false,"settings":{"databases":"16"}}""";
+      "backup-millis":0,"backup-max-age-millis":129600000,"is-bus-open":false,"settings":{"databases":"16"}}\
+      """;
 
   private Level level = Level.Named.QUORUM;
   private Layout.@Nullable Change change;
@@ -131,8 +132,9 @@ class VerdictTest {
     level = Level.Named.LOCAL_QUORUM;
     String leases =
         """
-  "leases":{"held":1,"share-percent":100,"phase":"full","delay-millis":0,"cause":"cpu","round-trip-micros":{},\
-  "regions":{"others":[{"name":"west","lag-millis":60000,"is-known":true,"hints":1,"hint-bytes":50}],"tombstones":1,"counts-in-region":true}},""";
+        "leases":{"held":1,"share-percent":100,"phase":"full","delay-millis":0,"cause":"cpu","round-trip-micros":{},\
+        "regions":{"others":[{"name":"west","lag-millis":60000,"is-known":true,"hints":1,"hint-bytes":50}],"tombstones":1,"counts-in-region":true}},\
+        """;
     facts = Map.of(new NodeId(1), JsonReader.read("{" + leases + FACTS.substring(1), Facts.class));
 
     assertThat(mayStop(verdict("uuuddd", "123456"))).isEqualTo("yyyyyy");
@@ -207,7 +209,8 @@ class VerdictTest {
     String leases =
         """
         "leases":{"held":9,"share-percent":100,"phase":"full","delay-millis":0,"cause":"disk",\
-        "round-trip-micros":{},"forwarding":{"commands":%d,"forwarded":%d}},"repair\""""
+        "round-trip-micros":{},"forwarding":{"commands":%d,"forwarded":%d}},"repair\"\
+        """
             .formatted(commands, forwarded);
     facts =
         Map.of(new NodeId(3), JsonReader.read(FACTS.replace("\"repair\"", leases), Facts.class));
@@ -236,7 +239,8 @@ class VerdictTest {
         """
         "leases":{"held":9,"share-percent":100,"phase":"full","delay-millis":0,"cause":"disk",\
         "round-trip-micros":{}},\
-        "limits":[{"setting":"maxmemory-database %d","stored-bytes":%d,"max-bytes":900}]"""
+        "limits":[{"setting":"maxmemory-database %d","stored-bytes":%d,"max-bytes":900}]\
+        """
             .formatted(database, bytes);
     String json =
         FACTS
@@ -272,7 +276,8 @@ class VerdictTest {
         "background":{"cpu-percent":0,"jobs":[\
         {"name":"moves","spent-millis":9,"waited-millis":9,"is-waiting":true,"is-starved":false},\
         {"name":"backup","spent-millis":9,"waited-millis":9,"is-waiting":true,"is-starved":true}]},\
-        "limits":[]""";
+        "limits":[]\
+        """;
     facts =
         Map.of(new NodeId(3), JsonReader.read(FACTS.replace("\"limits\":[]", fields), Facts.class));
     assertThat(verdict("uuu", "123").findings())
@@ -291,7 +296,8 @@ class VerdictTest {
     String leases =
         """
         "leases":{"held":9,"share-percent":25,"phase":"%s","delay-millis":120,"cause":"disk",\
-        "round-trip-micros":{"0000000000000001":90}},"repair\""""
+        "round-trip-micros":{"0000000000000001":90}},"repair\"\
+        """
             .formatted(phase);
     facts =
         Map.of(new NodeId(3), JsonReader.read(FACTS.replace("\"repair\"", leases), Facts.class));
@@ -453,10 +459,9 @@ class VerdictTest {
     Stream.concat(
             IntStream.range(0, FACTS.length()).mapToObj(length -> FACTS.substring(0, length)),
             Stream.of("{}", "[".repeat(100_000), FACTS.replace("7", "\"7\"")))
-        .forEach(
-            text ->
-                assertThatThrownBy(() -> JsonReader.read(text, Facts.class))
-                    .isInstanceOf(IllegalArgumentException.class));
+        .forEach(text ->
+            assertThatThrownBy(() -> JsonReader.read(text, Facts.class))
+                .isInstanceOf(IllegalArgumentException.class));
   }
 
   @Test

@@ -77,18 +77,16 @@ class AdminServerTest {
   @Test
   void saysHowTheNodeIs() throws IOException, InterruptedException {
     assertThat(request("GET", "/health"))
-        .satisfies(
-            response -> {
-              assertThat(response.statusCode()).isEqualTo(200);
-              assertThat(response.body()).isEqualTo("ok\n");
-            });
+        .satisfies(response -> {
+          assertThat(response.statusCode()).isEqualTo(200);
+          assertThat(response.body()).isEqualTo("ok\n");
+        });
     health = new Health(false, "disk is full");
     assertThat(request("GET", "/health"))
-        .satisfies(
-            response -> {
-              assertThat(response.statusCode()).isEqualTo(503);
-              assertThat(response.body()).isEqualTo("disk is full\n");
-            });
+        .satisfies(response -> {
+          assertThat(response.statusCode()).isEqualTo(503);
+          assertThat(response.body()).isEqualTo("disk is full\n");
+        });
   }
 
   @Test
@@ -119,10 +117,9 @@ class AdminServerTest {
 
   @Test
   void saysWhenThePortIsTaken() {
-    assertThatThrownBy(
-            () ->
-                AdminServer.start(
-                    server.address(), null, () -> "", Map.of(), AdminServerTest::notFound))
+    assertThatThrownBy(() ->
+            AdminServer.start(
+                server.address(), null, () -> "", Map.of(), AdminServerTest::notFound))
         .isInstanceOf(BindException.class);
   }
 

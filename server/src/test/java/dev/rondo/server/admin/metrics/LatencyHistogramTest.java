@@ -88,12 +88,11 @@ class LatencyHistogramTest {
     List<Thread> threads = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       Thread thread =
-          new Thread(
-              () -> {
-                for (int j = 0; j < 1_000; j++) {
-                  histogram.record(2_000);
-                }
-              });
+          new Thread(() -> {
+            for (int j = 0; j < 1_000; j++) {
+              histogram.record(2_000);
+            }
+          });
       threads.add(thread);
       thread.start();
     }

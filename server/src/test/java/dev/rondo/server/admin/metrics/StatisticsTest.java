@@ -26,11 +26,10 @@ class StatisticsTest {
     assertThat(get.totalMicros()).isEqualTo(5);
     assertThat(get.failedCalls()).isEqualTo(1);
     assertThat(statistics.stats().get("set"))
-        .satisfies(
-            set -> {
-              assertThat(set.calls()).isZero();
-              assertThat(set.rejectedCalls()).isEqualTo(1);
-            });
+        .satisfies(set -> {
+          assertThat(set.calls()).isZero();
+          assertThat(set.rejectedCalls()).isEqualTo(1);
+        });
     statistics.reset();
     assertThat(statistics.stats()).isEmpty();
   }

@@ -110,7 +110,8 @@ class PrefixTallyTest {
             """
             {"groups":[{"database":2,"prefix":"app:cart:","keys":30,"bytes":3000,"without-ttl":20},\
             {"database":2,"prefix":"app:","keys":10,"bytes":1000,"without-ttl":10}],\
-            "sampled":4,"keys":45,"bytes":3900,"unseen-keys":5,"unseen-bytes":0}""");
+            "sampled":4,"keys":45,"bytes":3900,"unseen-keys":5,"unseen-bytes":0}\
+            """);
     assertThat(Prefixes.ofCluster(List.of(own, own), 2, group -> true).groups())
         .isEqualTo(own.groups());
   }

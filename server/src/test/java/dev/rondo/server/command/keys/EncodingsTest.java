@@ -26,17 +26,16 @@ final class EncodingsTest {
   @BeforeEach
   void open() {
     harness =
-        CommandHarness.open(
-            clock ->
-                CommonRows.with(
-                    Stream.of(
-                            new HashCommands(clock, new Random(1)).rows(),
-                            new ListCommands().rows(),
-                            new SetCommands(new Random(1)).rows(),
-                            new SortedSetCommands(new Random(1)).rows())
-                        .flatMap(List::stream)
-                        .toList(),
-                    clock));
+        CommandHarness.open(clock ->
+            CommonRows.with(
+                Stream.of(
+                        new HashCommands(clock, new Random(1)).rows(),
+                        new ListCommands().rows(),
+                        new SetCommands(new Random(1)).rows(),
+                        new SortedSetCommands(new Random(1)).rows())
+                    .flatMap(List::stream)
+                    .toList(),
+                clock));
   }
 
   @AfterEach

@@ -54,9 +54,8 @@ final class KeyTranscriptsTest {
   Stream<DynamicNode> answersWhatRedisAnswers() {
     return Stream.of(
             "copies", "databases", "dump", "existence", "expiry", "objects", "scan", "wait")
-        .map(
-            name ->
-                DynamicContainer.dynamicContainer(
-                    name, Transcript.tests(getClass(), name + ".transcript", harness)));
+        .map(name ->
+            DynamicContainer.dynamicContainer(
+                name, Transcript.tests(getClass(), name + ".transcript", harness)));
   }
 }

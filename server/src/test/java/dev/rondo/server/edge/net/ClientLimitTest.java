@@ -45,13 +45,12 @@ final class ClientLimitTest {
     config.set("maxclients", "100");
     assertThatExceptionOfType(ConfigException.class)
         .isThrownBy(() -> config.set("maxclients", "3000"))
-        .satisfies(
-            refused ->
-                assertThat(refused.redisError())
-                    .isEqualTo(
-                        "ERR CONFIG SET failed (possibly related to argument 'maxclients') - The"
-                            + " operating system is not able to handle the specified number of"
-                            + " clients, try with 2816"));
+        .satisfies(refused ->
+            assertThat(refused.redisError())
+                .isEqualTo(
+                    "ERR CONFIG SET failed (possibly related to argument 'maxclients') - The"
+                        + " operating system is not able to handle the specified number of"
+                        + " clients, try with 2816"));
     assertThat(config.get(NetworkSettings.MAXCLIENTS)).isEqualTo(100);
   }
 

@@ -28,14 +28,13 @@ final class ConnectionProgressTest {
     Long only = Long.getLong("rondo.seed");
     LongStream seeds =
         only == null ? LongStream.range(0, Effort.of(200, 3000)) : LongStream.of(only);
-    seeds.forEach(
-        seed -> {
-          try (Scenario scenario = new Scenario(seed)) {
-            scenario.run();
-          } catch (AssertionError | RuntimeException e) {
-            throw new AssertionError("seed " + seed + " failed: " + e.getMessage(), e);
-          }
-        });
+    seeds.forEach(seed -> {
+      try (Scenario scenario = new Scenario(seed)) {
+        scenario.run();
+      } catch (AssertionError | RuntimeException e) {
+        throw new AssertionError("seed " + seed + " failed: " + e.getMessage(), e);
+      }
+    });
   }
 
   /** One node and its clients. */

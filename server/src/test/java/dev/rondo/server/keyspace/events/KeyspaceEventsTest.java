@@ -132,11 +132,9 @@ final class KeyspaceEventsTest {
 
   private Stream<DynamicTest> scenes(String resource) throws IOException {
     return recording(resource).stream()
-        .map(
-            scene ->
-                dynamicTest(
-                    scene.get(0),
-                    () -> assertThat(replay(scene)).containsExactlyElementsOf(scene)));
+        .map(scene ->
+            dynamicTest(
+                scene.get(0), () -> assertThat(replay(scene)).containsExactlyElementsOf(scene)));
   }
 
   private static List<List<String>> recording(String resource) throws IOException {

@@ -18,12 +18,11 @@ public final class LimitedScripts implements ScriptHost, AutoCloseable {
   private static final Dialect DIALECT = new Dialect("8.4.0");
 
   private final ExecutorService thread =
-      Executors.newSingleThreadExecutor(
-          task -> {
-            Thread made = new Thread(null, task, "script", ScriptThread.STACK_BYTES);
-            made.setDaemon(true);
-            return made;
-          });
+      Executors.newSingleThreadExecutor(task -> {
+        Thread made = new Thread(null, task, "script", ScriptThread.STACK_BYTES);
+        made.setDaemon(true);
+        return made;
+      });
   private final long maxBytes;
   private int maxLooks;
   private LuaState lua = new LuaState(DIALECT, new Random(1));

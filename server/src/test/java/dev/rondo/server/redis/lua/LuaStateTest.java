@@ -104,16 +104,16 @@ class LuaStateTest {
   void repeatedAndChangedArgumentsReachTheirCommands() {
     String script =
         """
-    local seen = {}
-    local function call(...) seen[#seen + 1] = table.concat(redis.call(...), ' ') end
-    call('a', '', 1, 'd', 'e')
-    call('a', 'b', 1, 'd', 'f')
-    redis.pcall('a', 'x', {})
-    coroutine.wrap(call)('a', 'b', '1.0')
-    collectgarbage()
-    call('b', 'a', 1.0, 'd')
-    return table.concat(seen, ',')
-    """;
+        local seen = {}
+        local function call(...) seen[#seen + 1] = table.concat(redis.call(...), ' ') end
+        call('a', '', 1, 'd', 'e')
+        call('a', 'b', 1, 'd', 'f')
+        redis.pcall('a', 'x', {})
+        coroutine.wrap(call)('a', 'b', '1.0')
+        collectgarbage()
+        call('b', 'a', 1.0, 'd')
+        return table.concat(seen, ',')
+        """;
     assertThat(value(script)).isEqualTo(LuaData.of("a  1 d e,a b 1 d f,a b 1.0,b a 1 d"));
   }
 

@@ -125,14 +125,11 @@ class DumpFileTest {
             "\0\u0001k?short", "a record is invalid",
             "\u0010\u0001h\u0003abc", "the value of 3/h is invalid",
             "\u00ffmore", "its records end before the file does")
-        .forEach(
-            (corrupt, error) ->
-                assertThatThrownBy(
-                        () ->
-                            DumpFile.open(
-                                Files.writeString(
-                                    file, "REDIS0011" + STRING + corrupt + end, ISO_8859_1)))
-                    .hasMessageEndingWith("is damaged: " + error));
+        .forEach((corrupt, error) ->
+            assertThatThrownBy(() ->
+                    DumpFile.open(
+                        Files.writeString(file, "REDIS0011" + STRING + corrupt + end, ISO_8859_1)))
+                .hasMessageEndingWith("is damaged: " + error));
   }
 
   @Test

@@ -20,18 +20,16 @@ class ValueDigestTest {
         Stream.concat(
             RdbCollectionsTest.payloads().map(row -> row.split(" \\| ", -1)),
             RdbStreamsTest.rows()
-                .map(
-                    row ->
-                        new String[] {
-                          row.title(), row.payload(), row.outcome().replaceAll(" active \\d+", "")
-                        }));
+                .map(row ->
+                    new String[] {
+                      row.title(), row.payload(), row.outcome().replaceAll(" active \\d+", "")
+                    }));
     rows.filter(row -> !row[2].startsWith("ERR "))
-        .forEach(
-            row -> {
-              long digest = ValueDigest.of(new RdbPayload().restore(HEX.parseHex(row[1])));
-              Long before = digests.putIfAbsent(row[2], digest);
-              assertThat(digest).as(row[0]).isEqualTo(before == null ? digest : before);
-            });
+        .forEach(row -> {
+          long digest = ValueDigest.of(new RdbPayload().restore(HEX.parseHex(row[1])));
+          Long before = digests.putIfAbsent(row[2], digest);
+          assertThat(digest).as(row[0]).isEqualTo(before == null ? digest : before);
+        });
     assertThat(digests.values()).doesNotHaveDuplicates().hasSizeGreaterThan(20);
   }
 }

@@ -216,15 +216,14 @@ final class TrackedKeysTest {
     Client client = new Client().tracking(PLAIN);
     CountDownLatch begun = new CountDownLatch(1);
     Thread others =
-        new Thread(
-            () -> {
-              Client noisy = new Client().tracking(PLAIN);
-              begun.countDown();
-              for (int i = 0; i < rounds; i++) {
-                noisy.reads("k" + i % 10);
-                tracked.changed(key("k" + i % 10), 0);
-              }
-            });
+        new Thread(() -> {
+          Client noisy = new Client().tracking(PLAIN);
+          begun.countDown();
+          for (int i = 0; i < rounds; i++) {
+            noisy.reads("k" + i % 10);
+            tracked.changed(key("k" + i % 10), 0);
+          }
+        });
     others.start();
     begun.await();
     for (int i = 0; i < rounds; i++) {

@@ -434,8 +434,9 @@ class ClusterViewsTest {
         "UNDOFLUSH LIST",
         bulk(
             """
-      {"flushes": [{"is-undone": false, "flush":
-        {"time": 7, "until": 7, "databases": 1, "keys": 1000, "bytes": 1, "expires-millis": 1}}]}"""));
+            {"flushes": [{"is-undone": false, "flush":
+              {"time": 7, "until": 7, "databases": 1, "keys": 1000, "bytes": 1, "expires-millis": 1}}]}\
+            """));
     for (int slot = 0; slot < 16384; slot += 2048) {
       answers.put(
           "UNDOFLUSH STEP 7 7 1 %d %d".formatted(ScanChunk.cursorAt(slot, 0), slot + 2047),

@@ -18,10 +18,9 @@ class RestoreConnectionTest {
   void countsKeysThatAFailedAttemptWrote() throws Exception {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       CompletableFuture<?> served =
-          CompletableFuture.runAsync(
-              () -> {
-                answer(server, "+PONG +info :1 :0 -TIMEOUT -BUSY :0 :0 ");
-              });
+          CompletableFuture.runAsync(() -> {
+            answer(server, "+PONG +info :1 :0 -TIMEOUT -BUSY :0 :0 ");
+          });
       ServerAddress address =
           new ServerAddress("127.0.0.1", server.getLocalPort(), "", "", null, 60_000);
       try (RestoreConnection target = new RestoreConnection(address, false, duration -> {})) {

@@ -235,10 +235,9 @@ class RondoCliTest {
   void listOfCommandsHasWholeSentences() {
     RondoCli.create(config -> new StoppedNode(), Map.of())
         .getSubcommands()
-        .forEach(
-            (name, command) ->
-                assertThat(command.getCommandSpec().usageMessage().description()[0])
-                    .as(name)
-                    .endsWith("."));
+        .forEach((name, command) ->
+            assertThat(command.getCommandSpec().usageMessage().description()[0])
+                .as(name)
+                .endsWith("."));
   }
 }

@@ -177,19 +177,17 @@ final class RestoreTest {
   @Test
   void theLaterVersionWinsWhicheverNodeHasIt() throws Exception {
     Path one =
-        checkpoint(
-            node -> {
-              node.put(0, "both", string(seen(A, 1), A, 10, "old"));
-              node.put(0, "mine", string(seen(A, 2), A, 10, "only here"));
-              node.put(3, "both", string(seen(A, 3), A, 10, "new in 3"));
-            });
+        checkpoint(node -> {
+          node.put(0, "both", string(seen(A, 1), A, 10, "old"));
+          node.put(0, "mine", string(seen(A, 2), A, 10, "only here"));
+          node.put(3, "both", string(seen(A, 3), A, 10, "new in 3"));
+        });
     Path other =
-        checkpoint(
-            node -> {
-              node.put(0, "both", string(seen(A, 1).advance(B, 1), B, 20, "new"));
-              node.put(0, "theirs", string(seen(B, 2), B, 10, "only there"));
-              node.put(3, "both", string(seen(A, 2), A, 9, "old in 3"));
-            });
+        checkpoint(node -> {
+          node.put(0, "both", string(seen(A, 1).advance(B, 1), B, 20, "new"));
+          node.put(0, "theirs", string(seen(B, 2), B, 10, "only there"));
+          node.put(3, "both", string(seen(A, 2), A, 9, "old in 3"));
+        });
     Restore.Outcome outcome = restore(one, other);
     assertThat(text(0, "both")).isEqualTo("new");
     assertThat(text(0, "mine")).isEqualTo("only here");
@@ -250,19 +248,17 @@ final class RestoreTest {
             10,
             SingleElement.of(new Dot(A, 4, 10), new byte[] {1}));
     Path one =
-        checkpoint(
-            node -> {
-              node.put(0, "deleted later", string(seen(A, 1), A, 10, "old"));
-              node.put(0, "deleted", tombstone(seen(A, 2)));
-              node.put(0, "expired", expired);
-              node.put(0, "written again", tombstone(seen(A, 5)));
-            });
+        checkpoint(node -> {
+          node.put(0, "deleted later", string(seen(A, 1), A, 10, "old"));
+          node.put(0, "deleted", tombstone(seen(A, 2)));
+          node.put(0, "expired", expired);
+          node.put(0, "written again", tombstone(seen(A, 5)));
+        });
     Path other =
-        checkpoint(
-            node -> {
-              node.put(0, "deleted later", tombstone(seen(A, 1).advance(B, 1)));
-              node.put(0, "written again", string(seen(A, 6), A, 30, "alive"));
-            });
+        checkpoint(node -> {
+          node.put(0, "deleted later", tombstone(seen(A, 1).advance(B, 1)));
+          node.put(0, "written again", string(seen(A, 6), A, 30, "alive"));
+        });
     Restore.Outcome outcome = restore(one, other);
     assertThat(restoredIn(0)).containsOnlyKeys("written again");
     assertThat(outcome.dead()).isEqualTo(3);
@@ -271,12 +267,11 @@ final class RestoreTest {
   @Test
   void flushKnownToOneNodeIsKept() throws Exception {
     Path behind =
-        checkpoint(
-            node -> {
-              node.put(1, "before", string(seen(A, 10), A, 10, "gone"));
-              node.put(1, "after", string(seen(A, 30), A, 30, "here"));
-              node.put(2, "before", string(seen(A, 10), A, 10, "another database"));
-            });
+        checkpoint(node -> {
+          node.put(1, "before", string(seen(A, 10), A, 10, "gone"));
+          node.put(1, "after", string(seen(A, 30), A, 30, "here"));
+          node.put(2, "before", string(seen(A, 10), A, 10, "another database"));
+        });
     Path flushed = checkpoint(node -> node.flush(1, 20));
     restore(behind, flushed);
     assertThat(text(1, "before")).isEqualTo("absent");
@@ -287,12 +282,11 @@ final class RestoreTest {
   @Test
   void restoresManyKeys() throws Exception {
     Path one =
-        checkpoint(
-            node -> {
-              for (int i = 0; i < 1000; i++) {
-                node.put(0, "k" + i, string(seen(A, 1), A, 10, "v" + i));
-              }
-            });
+        checkpoint(node -> {
+          for (int i = 0; i < 1000; i++) {
+            node.put(0, "k" + i, string(seen(A, 1), A, 10, "v" + i));
+          }
+        });
     assertThat(restore(one).written()).isEqualTo(1000);
     assertThat(text(0, "k999")).isEqualTo("v999");
   }

@@ -52,13 +52,12 @@ public final class CatalogEdit {
    * @param replace whether it may replace a library of the same name
    */
   public static CatalogEdit load(Library library, boolean replace) {
-    return new CatalogEdit(
-        (known, stamps) -> {
-          if (!replace) {
-            requireNew(library.name(), library.body(), known);
-          }
-          return checked(add(known.catalog(), library, stamps));
-        });
+    return new CatalogEdit((known, stamps) -> {
+      if (!replace) {
+        requireNew(library.name(), library.body(), known);
+      }
+      return checked(add(known.catalog(), library, stamps));
+    });
   }
 
   /**
@@ -74,13 +73,12 @@ public final class CatalogEdit {
 
   /** Deletes a library. */
   public static CatalogEdit delete(String name) {
-    return new CatalogEdit(
-        (known, stamps) -> {
-          if (!known.isDeletable(name)) {
-            throw new CommandException("ERR Library not found");
-          }
-          return known.catalog().with(name, new Held(stamps.get(), null));
-        });
+    return new CatalogEdit((known, stamps) -> {
+      if (!known.isDeletable(name)) {
+        throw new CommandException("ERR Library not found");
+      }
+      return known.catalog().with(name, new Held(stamps.get(), null));
+    });
   }
 
   /** Deletes all. */
@@ -90,24 +88,23 @@ public final class CatalogEdit {
 
   /** Adds libraries, all or none of them. */
   public static CatalogEdit restore(List<Library> libraries, Policy policy) {
-    return new CatalogEdit(
-        (known, stamps) -> {
-          Set<String> names = new HashSet<>();
-          for (Library library : libraries) {
-            if (!names.add(library.name())) {
-              throw alreadyExists("Library '%s'".formatted(library.name()));
-            }
-          }
-          Catalog result =
-              policy == Policy.FLUSH ? known.catalog().flushedAt(stamps.get()) : known.catalog();
-          for (Library library : libraries) {
-            if (policy == Policy.APPEND && !known.isNew(library.name(), library.body())) {
-              throw alreadyExists("Library " + library.name());
-            }
-            result = add(result, library, stamps);
-          }
-          return checked(result);
-        });
+    return new CatalogEdit((known, stamps) -> {
+      Set<String> names = new HashSet<>();
+      for (Library library : libraries) {
+        if (!names.add(library.name())) {
+          throw alreadyExists("Library '%s'".formatted(library.name()));
+        }
+      }
+      Catalog result =
+          policy == Policy.FLUSH ? known.catalog().flushedAt(stamps.get()) : known.catalog();
+      for (Library library : libraries) {
+        if (policy == Policy.APPEND && !known.isNew(library.name(), library.body())) {
+          throw alreadyExists("Library " + library.name());
+        }
+        result = add(result, library, stamps);
+      }
+      return checked(result);
+    });
   }
 
   private static Catalog add(Catalog catalog, Library library, Supplier<Stamp> stamps) {

@@ -27,12 +27,11 @@ record LocalCatalog(Catalog catalog, long node, Set<String> fromOthers) {
   LocalCatalog with(Catalog next) {
     Set<String> names = new HashSet<>();
     next.all()
-        .forEach(
-            (name, held) -> {
-              if (isFromOthers(name, held)) {
-                names.add(name);
-              }
-            });
+        .forEach((name, held) -> {
+          if (isFromOthers(name, held)) {
+            names.add(name);
+          }
+        });
     return new LocalCatalog(next, node, names);
   }
 

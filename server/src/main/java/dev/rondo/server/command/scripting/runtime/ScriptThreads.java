@@ -313,10 +313,9 @@ public final class ScriptThreads implements AutoCloseable {
     return executions.stream()
         .filter(execution -> execution.running() != null && execution.runsFunction())
         .max(Comparator.comparingLong(this::runNanos))
-        .flatMap(
-            execution ->
-                Optional.ofNullable(execution.running())
-                    .map(what -> new RunningFunction(what, runNanos(execution) / NANOS_PER_MILLI)));
+        .flatMap(execution ->
+            Optional.ofNullable(execution.running())
+                .map(what -> new RunningFunction(what, runNanos(execution) / NANOS_PER_MILLI)));
   }
 
   /** Cancels all scripts and ends the threads. */

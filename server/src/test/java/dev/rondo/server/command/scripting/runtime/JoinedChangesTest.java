@@ -169,15 +169,14 @@ class JoinedChangesTest {
   }
 
   private static List<String> contents(Node node) throws Exception {
-    return await(
-        done ->
-            node.replica
-                .keyspace()
-                .transact(
-                    KEYS,
-                    Consistency.ONE,
-                    view -> KEYS.stream().map(key -> text(view.read(key))).toList(),
-                    done));
+    return await(done ->
+        node.replica
+            .keyspace()
+            .transact(
+                KEYS,
+                Consistency.ONE,
+                view -> KEYS.stream().map(key -> text(view.read(key))).toList(),
+                done));
   }
 
   @ParameterizedTest
@@ -198,9 +197,8 @@ class JoinedChangesTest {
       for (int round = 0; round < 60; round++) {
         long roundSeed = seed + round;
         Transaction<Boolean> work = changes(roundSeed, 1 + new Random(roundSeed).nextInt(60));
-        JoinedChangesTest.<Boolean>await(
-            done ->
-                scripts.transact(one.replica.keyspace(), List.of(), Consistency.ONE, work, done));
+        JoinedChangesTest.<Boolean>await(done ->
+            scripts.transact(one.replica.keyspace(), List.of(), Consistency.ONE, work, done));
         JoinedChangesTest.<Boolean>await(
             done -> other.replica.keyspace().transact(KEYS, Consistency.ONE, work, done));
         assertThat(contents(one)).as("seed %s", roundSeed).isEqualTo(contents(other));

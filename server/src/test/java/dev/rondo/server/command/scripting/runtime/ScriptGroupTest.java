@@ -189,15 +189,14 @@ class ScriptGroupTest {
   }
 
   private void set(String value) {
-    ScriptGroupTest.<Boolean>future(
-            done ->
-                replica
-                    .keyspace()
-                    .update(
-                        KEY,
-                        Consistency.ONE,
-                        (current, now) -> Change.putString(true, value.getBytes(UTF_8)),
-                        done))
+    ScriptGroupTest.<Boolean>future(done ->
+            replica
+                .keyspace()
+                .update(
+                    KEY,
+                    Consistency.ONE,
+                    (current, now) -> Change.putString(true, value.getBytes(UTF_8)),
+                    done))
         .join();
   }
 

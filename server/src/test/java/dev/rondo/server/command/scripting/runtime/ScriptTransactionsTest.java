@@ -109,15 +109,14 @@ class ScriptTransactionsTest {
   }
 
   private CompletableFuture<Boolean> startPut(Key key, String value) {
-    return future(
-        done ->
-            replica
-                .keyspace()
-                .update(
-                    key,
-                    Consistency.ONE,
-                    (current, now) -> Change.putString(true, bytes(value)),
-                    done));
+    return future(done ->
+        replica
+            .keyspace()
+            .update(
+                key,
+                Consistency.ONE,
+                (current, now) -> Change.putString(true, bytes(value)),
+                done));
   }
 
   private void putFromOutside(Key key, String value) {
@@ -140,11 +139,10 @@ class ScriptTransactionsTest {
   @Test
   void nothingIsSeenBeforeTheEnd() throws Exception {
     String seen =
-        transact(
-            view -> {
-              put(view, KEY, "new");
-              return text(view.read(KEY)) + " " + stored(KEY);
-            });
+        transact(view -> {
+          put(view, KEY, "new");
+          return text(view.read(KEY)) + " " + stored(KEY);
+        });
     assertThat(seen).isEqualTo("new none");
     assertThat(stored(KEY)).isEqualTo("new");
   }
@@ -154,19 +152,18 @@ class ScriptTransactionsTest {
     AtomicInteger attempts = new AtomicInteger();
     List<CompletableFuture<Boolean>> late = new ArrayList<>();
     String read =
-        transact(
-            view -> {
-              String before = text(view.read(KEY));
-              if (attempts.incrementAndGet() == 1) {
-                startPut(KEY, "early").join();
-              } else {
-                late.add(startPut(KEY, "late"));
-                before += " " + stored(KEY);
-              }
-              put(view, KEY, "script");
-              put(view, OTHER, "of attempt " + attempts);
-              return before + " " + late;
-            });
+        transact(view -> {
+          String before = text(view.read(KEY));
+          if (attempts.incrementAndGet() == 1) {
+            startPut(KEY, "early").join();
+          } else {
+            late.add(startPut(KEY, "late"));
+            before += " " + stored(KEY);
+          }
+          put(view, KEY, "script");
+          put(view, OTHER, "of attempt " + attempts);
+          return before + " " + late;
+        });
     assertThat(attempts).hasValue(2);
     assertThat(read).startsWith("early early ").contains("Not completed");
     late.get(0).get(30, TimeUnit.SECONDS);
@@ -183,10 +180,9 @@ class ScriptTransactionsTest {
     Consistency levels = new Consistency(Level.Named.LOCAL_ONE, Level.Named.LOCAL_ONE);
 
     CompletableFuture<String> local =
-        future(
-            done ->
-                transactions.run(
-                    replica.keyspace(), List.of(KEY), levels, view -> text(view.read(KEY)), done));
+        future(done ->
+            transactions.run(
+                replica.keyspace(), List.of(KEY), levels, view -> text(view.read(KEY)), done));
 
     try {
       assertThat(local.get(30, TimeUnit.SECONDS)).isEqualTo("none");
@@ -199,15 +195,14 @@ class ScriptTransactionsTest {
   @Test
   void keysThatWereNotDeclaredAreComparedToo() throws Exception {
     AtomicInteger attempts = new AtomicInteger();
-    transact(
-        view -> {
-          String now = text(view.read(OTHER));
-          if (attempts.incrementAndGet() == 1) {
-            putFromOutside(OTHER, "outside");
-          }
-          put(view, KEY, now);
-          return true;
-        });
+    transact(view -> {
+      String now = text(view.read(OTHER));
+      if (attempts.incrementAndGet() == 1) {
+        putFromOutside(OTHER, "outside");
+      }
+      put(view, KEY, now);
+      return true;
+    });
     assertThat(attempts).hasValue(2);
     assertThat(stored(KEY)).isEqualTo("outside");
   }
@@ -253,18 +248,17 @@ class ScriptTransactionsTest {
   void anExpiryDuringTheSecondAttemptDoesNotSpoilIt() throws Exception {
     AtomicInteger attempts = new AtomicInteger();
     long end = clock.millis() + 1000;
-    transact(
-        view -> {
-          put(view, new Key(0, bytes("seen")), text(view.read(KEY)) + text(view.read(OTHER)));
-          if (attempts.incrementAndGet() == 1) {
-            update(KEY, (current, now) -> Change.putString(true, bytes("a"), end));
-            update(OTHER, (current, now) -> Change.putString(true, bytes("b"), end));
-          } else {
-            view.update(OTHER, (current, now) -> Change.expire(true, end + 100_000));
-            millis.set(end + 1);
-          }
-          return view.read(KEY) == null;
-        });
+    transact(view -> {
+      put(view, new Key(0, bytes("seen")), text(view.read(KEY)) + text(view.read(OTHER)));
+      if (attempts.incrementAndGet() == 1) {
+        update(KEY, (current, now) -> Change.putString(true, bytes("a"), end));
+        update(OTHER, (current, now) -> Change.putString(true, bytes("b"), end));
+      } else {
+        view.update(OTHER, (current, now) -> Change.expire(true, end + 100_000));
+        millis.set(end + 1);
+      }
+      return view.read(KEY) == null;
+    });
     assertThat(attempts).hasValue(2);
     assertThat(stored(new Key(0, bytes("seen")))).isEqualTo("ab");
     assertThat(stored(KEY)).isEqualTo("none");
@@ -334,14 +328,13 @@ class ScriptTransactionsTest {
   void changesOfChangesAreApplied() throws Exception {
     putFromOutside(KEY, "a");
     String seen =
-        transact(
-            view -> {
-              view.update(KEY, (current, now) -> Change.delete(true));
-              String gone = text(view.read(KEY));
-              put(view, KEY, "b");
-              view.update(KEY, (current, now) -> Change.expire(true, now + 100_000));
-              return gone + " " + text(view.read(KEY)) + " " + view.size(0);
-            });
+        transact(view -> {
+          view.update(KEY, (current, now) -> Change.delete(true));
+          String gone = text(view.read(KEY));
+          put(view, KEY, "b");
+          view.update(KEY, (current, now) -> Change.expire(true, now + 100_000));
+          return gone + " " + text(view.read(KEY)) + " " + view.size(0);
+        });
     assertThat(seen).isEqualTo("none b 1");
     assertThat(stored(KEY)).isEqualTo("b");
     assertThat(store.sizeWithExpiry(0)).isEqualTo(1);
@@ -353,18 +346,16 @@ class ScriptTransactionsTest {
   void manyChangesAndKeysEndInTime() throws Exception {
     int count = 40_000;
     long size =
-        transact(
-            view -> {
-              for (int i = 0; i < count; i++) {
-                byte[] member = bytes("m" + i);
-                view.update(
-                    KEY,
-                    (current, now) ->
-                        Change.edit(true, DataType.SET, new ElementEdits().add(member)));
-                put(view, new Key(0, member), "v");
-              }
-              return view.size(0);
-            });
+        transact(view -> {
+          for (int i = 0; i < count; i++) {
+            byte[] member = bytes("m" + i);
+            view.update(
+                KEY,
+                (current, now) -> Change.edit(true, DataType.SET, new ElementEdits().add(member)));
+            put(view, new Key(0, member), "v");
+          }
+          return view.size(0);
+        });
     assertThat(size).isEqualTo(count + 1);
     assertThat(replica.keyspace().size(0)).isEqualTo(count + 1);
   }
@@ -375,12 +366,11 @@ class ScriptTransactionsTest {
     putFromOutside(KEY, "zero");
     putFromOutside(OTHER.inDatabase(1), "one");
     String read =
-        transact(
-            view -> {
-              view.swap(0, 1);
-              put(view, KEY, "new");
-              return text(view.read(KEY)) + " " + text(view.read(there)) + " " + view.size(0);
-            });
+        transact(view -> {
+          view.swap(0, 1);
+          put(view, KEY, "new");
+          return text(view.read(KEY)) + " " + text(view.read(there)) + " " + view.size(0);
+        });
     assertThat(read).isEqualTo("new zero 2");
     assertThat(stored(KEY)).isEqualTo("new");
     assertThat(stored(there)).isEqualTo("zero");
