@@ -28,7 +28,7 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- one fixed time in all archives, so that equal sources give equal jars -->
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -51,57 +51,56 @@
     <rondo.simulation.jvm>-Xms1g -XX:+UseParallelGC</rondo.simulation.jvm>
 
     <!-- libraries -->
-    <aws-sdk.version>2.59.7</aws-sdk.version>
-    <jspecify.version>1.0.0</jspecify.version>
-    <logback.version>1.5.38</logback.version>
-    <!-- 4.1.0 of lua51 and its natives could not be resolved -->
+    <aws-sdk.version>2.61.10</aws-sdk.version>
+    <jspecify.version>1.0.1</jspecify.version>
+    <logback.version>1.6.10</logback.version>
+    <!-- the newest release of which luajava, lua51 and the natives can all be resolved -->
     <luajava.version>4.0.2</luajava.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <!-- before an upgrade, check that the epoll jars exist: 4.2.19 and 4.2.20 first came without linux-x86_64 -->
-    <netty.version>4.2.18.Final</netty.version>
-    <gson.version>2.13.2</gson.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <gson.version>2.15.0</gson.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <hash4j.version>0.31.0</hash4j.version>
+    <hash4j.version>0.32.0</hash4j.version>
     <picocli.version>4.7.7</picocli.version>
     <redis-replicator.version>3.11.0</redis-replicator.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <!-- releases with classes for Java 22 can crash beside RocksDB: see ZstdContextTest -->
-    <zstd.version>1.5.7-16</zstd.version>
+    <zstd.version>1.6.0-3</zstd.version>
 
     <!-- test libraries -->
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <bucket4j.version>8.19.0</bucket4j.version>
-    <commons-logging.version>1.3.6</commons-logging.version>
+    <commons-logging.version>1.4.0</commons-logging.version>
     <jakarta.servlet.version>6.1.0</jakarta.servlet.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jedis.version>8.0.2</jedis.version>
-    <junit.version>5.14.4</junit.version>
-    <lettuce.version>7.7.0.RELEASE</lettuce.version>
-    <reactor.version>3.8.5</reactor.version>
-    <redisson.version>4.7.0</redisson.version>
-    <spring.version>7.0.8</spring.version>
-    <spring-session.version>4.1.0</spring-session.version>
+    <junit.version>6.1.3</junit.version>
+    <lettuce.version>7.9.0.RELEASE</lettuce.version>
+    <reactor.version>3.9.1</reactor.version>
+    <redisson.version>4.9.0</redisson.version>
+    <spring.version>7.1.1</spring.version>
+    <spring-session.version>4.2.0</spring-session.version>
 
-    <!-- checks; Error Prone 2.42 and google-java-format 1.28 are the last that run on JDK 17 -->
-    <error-prone.version>2.42.0</error-prone.version>
-    <google-java-format.version>1.28.0</google-java-format.version>
-    <jacoco.version>0.8.14</jacoco.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <!-- checks -->
+    <error-prone.version>2.54.0</error-prone.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
+    <jacoco.version>0.8.16</jacoco.version>
+    <nullaway.version>0.14.4</nullaway.version>
 
     <!-- build plugins -->
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
-    <maven-compiler-plugin.version>3.15.0</maven-compiler-plugin.version>
-    <maven-dependency-plugin.version>3.9.0</maven-dependency-plugin.version>
-    <maven-deploy-plugin.version>3.1.4</maven-deploy-plugin.version>
-    <maven-enforcer-plugin.version>3.6.2</maven-enforcer-plugin.version>
-    <maven-install-plugin.version>3.1.4</maven-install-plugin.version>
-    <maven-jar-plugin.version>3.5.0</maven-jar-plugin.version>
-    <maven-resources-plugin.version>3.4.0</maven-resources-plugin.version>
-    <maven-surefire-plugin.version>3.5.6</maven-surefire-plugin.version>
-    <spotless-maven-plugin.version>3.11.0</spotless-maven-plugin.version>
+    <maven-compiler-plugin.version>3.16.0</maven-compiler-plugin.version>
+    <maven-dependency-plugin.version>3.11.0</maven-dependency-plugin.version>
+    <maven-deploy-plugin.version>3.2.0</maven-deploy-plugin.version>
+    <maven-enforcer-plugin.version>3.8.0</maven-enforcer-plugin.version>
+    <maven-install-plugin.version>3.2.0</maven-install-plugin.version>
+    <maven-jar-plugin.version>3.5.1</maven-jar-plugin.version>
+    <maven-resources-plugin.version>3.5.0</maven-resources-plugin.version>
+    <maven-surefire-plugin.version>3.7.0</maven-surefire-plugin.version>
+    <spotless-maven-plugin.version>3.12.0</spotless-maven-plugin.version>
   </properties>
 
   <dependencyManagement>
@@ -241,7 +240,7 @@
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
-        <artifactId>archunit-junit5</artifactId>
+        <artifactId>archunit-junit6</artifactId>
         <version>${archunit.version}</version>
       </dependency>
       <dependency>
@@ -382,10 +381,9 @@
           <compilerArgs>
             <arg>-Xlint:all,-processing</arg>
             <arg>-Werror</arg>
+            <!-- Error Prone refuses to run without these two -->
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
-            <!-- lets NullAway see type annotations in class files on JDK 17 -->
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
           </compilerArgs>
           <!-- null checks are for main code: JUnit sets the fields of a test after its construction -->
           <compilerArgument>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.rondo</compilerArgument>
@@ -442,10 +440,12 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
+                  <message>Rondo needs a JDK, 25 or newer.</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
+                  <message>Rondo needs Maven 3.10 or newer.</message>
                 </requireMavenVersion>
                 <dependencyConvergence/>
                 <banDuplicatePomDependencyVersions/>
@@ -501,18 +501,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-
-    <!-- the chosen google-java-format does not run on these JDKs; the code is the same, and JDK 17
-         checks its format -->
-    <profile>
-      <id>no-format-check</id>
-      <activation>
-        <jdk>[25,)</jdk>
-      </activation>
-      <properties>
-        <spotless.check.skip>true</spotless.check.skip>
-      </properties>
     </profile>
 
     <!-- all tests, those tagged "slow" too -->

@@ -8,7 +8,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.2.0</version>
+    <version>4.2.1</version>
     <relativePath/>
   </parent>
 
@@ -19,9 +19,9 @@
   <description>A small social network that keeps all its data in Rondo.</description>
 
   <properties>
-    <java.version>17</java.version>
-    <google-java-format.version>1.28.0</google-java-format.version>
-    <spotless-maven-plugin.version>3.11.0</spotless-maven-plugin.version>
+    <java.version>25</java.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
+    <spotless-maven-plugin.version>3.12.0</spotless-maven-plugin.version>
   </properties>
 
   <dependencies>
