@@ -307,7 +307,7 @@ final class ArchitectureTest {
     Map<String, Boolean> known = new HashMap<>();
     return describe(
         patterns.getDescription(),
-        type -> known.computeIfAbsent(type.getPackageName(), name -> patterns.test(type)));
+        type -> known.computeIfAbsent(type.getPackageName(), _ -> patterns.test(type)));
   }
 
   private static DescribedPredicate<JavaClass> inANullMarkedPackage() {

@@ -32,7 +32,7 @@ final class SourceRulesTest {
   @Test
   void nothingIsLeftForLater() throws IOException {
     List<String> marks = List.of("TO" + "DO", "FIX" + "ME", "X" + "XX");
-    assertNowhere(file -> true, "\\b(" + String.join("|", marks) + ")\\b", marks);
+    assertNowhere(_ -> true, "\\b(" + String.join("|", marks) + ")\\b", marks);
   }
 
   /** The pattern is slow, so it searches only the files that contain one of the words. */

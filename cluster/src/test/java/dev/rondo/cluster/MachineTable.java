@@ -32,9 +32,9 @@ public final class MachineTable {
                 case "replicas" -> placement.replicas();
                 case "fallbacks" -> nodes("EF");
                 case "dataCentreOf" -> "";
-                case "isLive" -> !suspected.contains(arguments.get(0));
+                case "isLive" -> !suspected.contains(arguments.getFirst());
                 case "live" ->
-                    ((List<?>) arguments.get(0))
+                    ((List<?>) arguments.getFirst())
                         .stream().filter(node -> !suspected.contains(node)).toList();
                 default -> throw new UnsupportedOperationException(name);
               });
@@ -49,7 +49,7 @@ public final class MachineTable {
         Proxy.newProxyInstance(
             type.getClassLoader(),
             new Class<?>[] {type},
-            (proxy, method, arguments) ->
+            (_, method, arguments) ->
                 calls.answer(
                     method.getName(), arguments == null ? List.of() : Arrays.asList(arguments))));
   }

@@ -152,7 +152,9 @@ class BackupTest {
         Jedis jedis = connect(node.port())) {
       long started = jedis.lastsave();
       jedis.set("session", "v");
-      Awaitility.await().atMost(LIMIT).until(() -> Long.parseLong(jedis.time().get(0)) > started);
+      Awaitility.await()
+          .atMost(LIMIT)
+          .until(() -> Long.parseLong(jedis.time().getFirst()) > started);
       backup(node);
       assertThat(jedis.lastsave()).isGreaterThan(started);
 
@@ -330,7 +332,7 @@ class BackupTest {
     replies.forEach((name, reply) -> contents.put(name, reply.get()));
     contents.put("fields", jedis.hgetAll("fields end"));
     contents.put("field ends", jedis.hpexpireTime("fields end", "ends"));
-    contents.put("group", jedis.xinfoGroups("stream").get(0).getLastDeliveredId());
+    contents.put("group", jedis.xinfoGroups("stream").getFirst().getLastDeliveredId());
     jedis.select(3);
     contents.put("other database", jedis.get("string:1"));
     jedis.select(0);

@@ -147,7 +147,7 @@ class BeyondMemoryTest {
               .mapToObj(i ->
                   add.replace("#", Integer.toString(i * 7919)).replace("@", padding(i)) + "\r\n")
               .collect(Collectors.joining()));
-      IntStream.range(0, ELEMENTS).forEach(i -> redis.read());
+      IntStream.range(0, ELEMENTS).forEach(_ -> redis.read());
       List<String> expected = items(redis, read);
       assertThat(
               client

@@ -67,7 +67,7 @@ class BlockingTest extends AgainstEachServer {
     RedisUnderTest node = server().oneNode();
     try (RedisClients clients = new RedisClients()) {
       List<Waiter> waiters =
-          IntStream.range(0, 5).mapToObj(i -> clients.start(node, "BLPOP k 0")).toList();
+          IntStream.range(0, 5).mapToObj(_ -> clients.start(node, "BLPOP k 0")).toList();
       clients.other().call("RPUSH", "k", "0", "1", "2", "3", "4");
       for (int i = 0; i < waiters.size(); i++) {
         assertThat(waiters.get(i).read()).isEqualTo("*2 $1 k $1 " + i);
@@ -82,7 +82,7 @@ class BlockingTest extends AgainstEachServer {
       clients.other().call("XADD", "k", "1-0", "f", "v");
       Waiter late = clients.start("XREAD BLOCK 0 STREAMS k 5-0");
       List<Waiter> waiters =
-          IntStream.range(0, 5).mapToObj(i -> clients.start("XREAD BLOCK 0 STREAMS k $")).toList();
+          IntStream.range(0, 5).mapToObj(_ -> clients.start("XREAD BLOCK 0 STREAMS k $")).toList();
       clients.other().call("XADD", "k", "2-0", "f", "v");
       for (Waiter waiter : waiters) {
         assertThat(waiter.read()).isEqualTo("*1 *2 $1 k *1 *2 $3 2-0 *2 $1 f $1 v");

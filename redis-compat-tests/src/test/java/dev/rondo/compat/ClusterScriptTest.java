@@ -51,7 +51,7 @@ final class ClusterScriptTest {
 
   @Test
   void startFailsAtOnceWhenALaterNodeStops() throws IOException {
-    int second = RondoCluster.freePorts(1).get(0);
+    int second = RondoCluster.freePorts(1).getFirst();
     try (ServerSocket taken = new ServerSocket(second, 1, InetAddress.getLoopbackAddress())) {
       String first = Integer.toString(taken.getLocalPort() - 1);
 
@@ -66,7 +66,7 @@ final class ClusterScriptTest {
   @Test
   void startsAndAsksNodesThatAcceptOnlyTls() {
     List.of("openssl", "redis-cli").forEach(Prerequisites::requireProgram);
-    String port = RondoCluster.freePorts(1).get(0).toString();
+    String port = RondoCluster.freePorts(1).getFirst().toString();
     String dir = directory.toString();
     try {
       Program.Result started =
@@ -98,7 +98,7 @@ final class ClusterScriptTest {
             "-c",
             "umask 022; LC_ALL=C RONDO_REQUIREPASS=$'tcp://p\\xc3\\xa4$$ \"${x}' exec \"$@\"",
             "-");
-    int port = RondoCluster.freePorts(1).get(0);
+    int port = RondoCluster.freePorts(1).getFirst();
     String dir = directory.toString();
     try {
       Program.Result started =

@@ -51,7 +51,7 @@ final class CrashWriter {
         }
         acknowledged = step;
       }
-    } catch (JedisConnectionException e) {
+    } catch (JedisConnectionException _) {
       // The server was killed, which is what ends this.
     }
   }

@@ -189,7 +189,7 @@ class DirectPortTest {
       for (int node = 0; node < NODES; node++) {
         List<String> own = keysOf(node);
         RawClient subscriber = subscribers.get(node);
-        assertThat(own.stream().map(key -> subscriber.read().children().get(2).string()))
+        assertThat(own.stream().map(_ -> subscriber.read().children().get(2).string()))
             .containsExactlyInAnyOrderElementsOf(own);
         assertThat(direct(node, "KEYS", "*").children().stream().map(Reply::string))
             .containsExactlyInAnyOrderElementsOf(own);
@@ -209,7 +209,7 @@ class DirectPortTest {
     String port = "" + cluster.node(0).port();
     String file = directory.resolve("dump.rdb").toString();
 
-    assertThat(rondo("export", file, "--port", "" + directPorts.get(0)).output())
+    assertThat(rondo("export", file, "--port", "" + directPorts.getFirst()).output())
         .contains("is a direct-port");
     assertThat(rondo("export", file, "--port", port).exitCode()).isZero();
     plain(0, "FLUSHALL");

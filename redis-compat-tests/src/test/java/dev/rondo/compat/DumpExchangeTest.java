@@ -65,7 +65,12 @@ class DumpExchangeTest {
         from.call(
             "XDEL",
             "k",
-            from.call("XRANGE", "k", "-", "+").children().get(0).children().get(0).string());
+            from.call("XRANGE", "k", "-", "+")
+                .children()
+                .getFirst()
+                .children()
+                .getFirst()
+                .string());
       }
     }
     String payload = from.call("DUMP", "k").string();
@@ -110,7 +115,7 @@ class DumpExchangeTest {
     assertThat(to.call("RESTORE", "k", "0", payload).toString())
         .as(command.toString())
         .isEqualTo(from.call("PING").toString().replace("PONG", "OK"));
-    assertThat(contents(to, command.get(0))).isEqualTo(contents(from, command.get(0)));
+    assertThat(contents(to, command.getFirst())).isEqualTo(contents(from, command.getFirst()));
   }
 
   private static List<String> contents(RawClient server, String write) {

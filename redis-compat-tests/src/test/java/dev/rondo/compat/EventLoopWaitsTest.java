@@ -59,7 +59,7 @@ class EventLoopWaitsTest {
 
   @Test
   void onASingleNode() throws Exception {
-    int debugPort = RondoCluster.freePorts(1).get(0);
+    int debugPort = RondoCluster.freePorts(1).getFirst();
     String users = Files.createFile(directory.resolve("users.acl")).toString();
     try (RondoProcess node = start(debugPort, List.of("--aclfile", users));
         LoopWatch watch = new LoopWatch(debugPort)) {

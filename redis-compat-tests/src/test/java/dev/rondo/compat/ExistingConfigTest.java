@@ -123,10 +123,10 @@ class ExistingConfigTest {
       assertThat(client.call("FETCH", "k").string()).isEqualTo("v");
       assertThat(client.call("GET", "k").isError()).isTrue();
       assertThat(client.call("KEYS", "*").isError()).isTrue();
-      assertThat(client.call("COMMAND", "INFO", "keys").children().get(0).isNull()).isTrue();
+      assertThat(client.call("COMMAND", "INFO", "keys").children().getFirst().isNull()).isTrue();
       assertThat(client.call("MULTI").string()).isEqualTo("OK");
       client.call("fetch", "k");
-      assertThat(client.call("EXEC").children().get(0).string()).isEqualTo("v");
+      assertThat(client.call("EXEC").children().getFirst().string()).isEqualTo("v");
     }
   }
 }

@@ -81,7 +81,7 @@ class FunctionTest extends JedisTestCase {
     assertThat(jedis().functionLoadReplace(LIBRARY)).isEqualTo("counting");
     assertThat(jedis().fcall("add_twice", List.of("k"), List.of("3"))).isEqualTo(6L);
     assertThat(jedis().fcallReadonly("look", List.of("k"), List.of())).isEqualTo("6");
-    LibraryInfo info = jedis().functionListWithCode("count*").get(0);
+    LibraryInfo info = jedis().functionListWithCode("count*").getFirst();
     assertThat(info.getLibraryName()).isEqualTo("counting");
     assertThat(info.getLibraryCode()).isEqualTo(LIBRARY);
     assertThat(info.getFunctions())

@@ -63,7 +63,7 @@ class HostLimitsTest {
     clients.add(client);
     try {
       return client.call("PING").equals(Reply.line("+PONG"));
-    } catch (UncheckedIOException e) {
+    } catch (UncheckedIOException _) {
       return false; // refused and closed before the request was sent
     }
   }

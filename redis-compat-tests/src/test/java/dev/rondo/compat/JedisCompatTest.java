@@ -113,8 +113,8 @@ class JedisCompatTest extends JedisTestCase {
         jedis().lcs("{t}x", "{t}y", LCSParams.LCSParams().idx().minMatchLen(4).withMatchLen());
     assertThat(matches.getLen()).isEqualTo(6);
     assertThat(matches.getMatches()).hasSize(1);
-    assertThat(matches.getMatches().get(0).getA().getStart()).isEqualTo(4);
-    assertThat(matches.getMatches().get(0).getMatchLen()).isEqualTo(4);
+    assertThat(matches.getMatches().getFirst().getA().getStart()).isEqualTo(4);
+    assertThat(matches.getMatches().getFirst().getMatchLen()).isEqualTo(4);
   }
 
   @Test

@@ -109,7 +109,7 @@ class JedisHashSetCompatTest extends JedisTestCase {
     assumeFalse(server().name().equals("redis"), "the server is too old for this command");
     jedis().hset("h", Map.of("a", "1", "b", "2"));
     assertThat(jedis().hexpire("h", 500, "a", "none")).containsExactly(1L, -2L);
-    assertThat(jedis().httl("h", "a", "b").get(0)).isBetween(400L, 500L);
+    assertThat(jedis().httl("h", "a", "b").getFirst()).isBetween(400L, 500L);
     assertThat(jedis().httl("h", "b")).containsExactly(-1L);
     assertThat(jedis().hpersist("h", "a")).containsExactly(1L);
     List<Long> deleted = new ArrayList<>(jedis().hpexpireAt("h", 1, "a", "b"));

@@ -50,7 +50,7 @@ class JedisStreamCompatTest extends JedisTestCase {
     assertThat(second).isGreaterThan(first);
     assertThat(jedis().xadd("none", new XAddParams().noMkStream(), Map.of("f", "v"))).isNull();
     assertThat(jedis().xlen("s")).isEqualTo(2);
-    assertThat(jedis().xrange("s", "-", "+").get(0).getFields()).containsEntry("f", "\u00e9");
+    assertThat(jedis().xrange("s", "-", "+").getFirst().getFields()).containsEntry("f", "\u00e9");
     assertThat(ids(jedis().xrevrange("s", "+", "-", 1))).containsExactly(second);
     assertThat(ids(jedis().xrange("s", "(" + first, "+"))).containsExactly(second);
     assertThatThrownBy(() -> jedis().xadd("s", first, Map.of("f", "v")))
@@ -96,7 +96,7 @@ class JedisStreamCompatTest extends JedisTestCase {
         jedis().xpending("s", "g", new XPendingParams("-", "+", 9).consumer("b"));
     assertThat(ofB).extracting(StreamPendingEntry::getID).containsExactly(id(3), id(4));
     assertThat(ofB).extracting(StreamPendingEntry::getDeliveredTimes).containsOnly(1L);
-    assertThat(jedis().xinfoGroups("s").get(0).getPending()).isEqualTo(3);
+    assertThat(jedis().xinfoGroups("s").getFirst().getPending()).isEqualTo(3);
     assertThat(jedis().xinfoConsumers2("s", "g")).hasSize(2);
     assertThat(jedis().xgroupDelConsumer("s", "g", "b")).isEqualTo(2);
     assertThat(jedis().xgroupSetID("s", "g", id(3))).isEqualTo("OK");
@@ -148,7 +148,7 @@ class JedisStreamCompatTest extends JedisTestCase {
     for (String key : List.of("{t}copy", "{t}other")) {
       StreamFullInfo info = jedis().xinfoStreamFull(key);
       assertThat(ids(info.getEntries())).containsExactly(id(1), id(2));
-      assertThat(info.getGroups().get(0).getName()).isEqualTo("g");
+      assertThat(info.getGroups().getFirst().getName()).isEqualTo("g");
       assertThat(jedis().xinfoStream(key).getLastGeneratedId()).isEqualTo(id(2));
     }
   }
@@ -160,7 +160,7 @@ class JedisStreamCompatTest extends JedisTestCase {
       keys.forEach(key -> pipeline.xadd(key, id(1), Map.of("f", key)));
     }
     keys.forEach(key ->
-        assertThat(jedis().xrange(key, "-", "+").get(0).getFields()).containsEntry("f", key));
+        assertThat(jedis().xrange(key, "-", "+").getFirst().getFields()).containsEntry("f", key));
     assertClusterClientUsedSeveralNodes(CLIENT_NAME, "xrange");
   }
 }

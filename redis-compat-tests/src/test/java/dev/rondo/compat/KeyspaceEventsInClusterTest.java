@@ -82,7 +82,7 @@ class KeyspaceEventsInClusterTest {
     Map<String, Long> once =
         IntStream.range(0, KEYS)
             .boxed()
-            .collect(Collectors.toMap(i -> "expired " + prefix + i, i -> 1L));
+            .collect(Collectors.toMap(i -> "expired " + prefix + i, _ -> 1L));
     Awaitility.await()
         .during(GRACE)
         .pollInterval(Duration.ofMillis(250))

@@ -183,7 +183,7 @@ class KeyspaceEventsTest extends AgainstEachServer {
       Map<String, Long> once =
           IntStream.range(0, keys)
               .boxed()
-              .collect(Collectors.toMap(i -> "expired session:" + i, i -> 1L));
+              .collect(Collectors.toMap(i -> "expired session:" + i, _ -> 1L));
       for (EventCollector collector : collectors) {
         Awaitility.await()
             .atMost(LIMIT.plusMillis(withinMillis))
@@ -215,7 +215,7 @@ class KeyspaceEventsTest extends AgainstEachServer {
     int keys = 300;
     int rounds = 60;
     int created = 0;
-    try (EventCollector collector = EventCollector.on(server().nodes().get(0), "*");
+    try (EventCollector collector = EventCollector.on(server().nodes().getFirst(), "*");
         RawClient client = server().connect()) {
       for (int round = 0; round < rounds; round++) {
         for (int i = 0; i < keys; i++) {
@@ -243,7 +243,7 @@ class KeyspaceEventsTest extends AgainstEachServer {
   @Test
   void expiryDuringWriteIsPublishedOnce() {
     choose("EA");
-    try (EventCollector collector = EventCollector.on(server().nodes().get(0), "*");
+    try (EventCollector collector = EventCollector.on(server().nodes().getFirst(), "*");
         RawClient client = server().connect()) {
       boolean[] hadExpired = new boolean[RACES];
       for (int i = 0; i < RACES; i++) {

@@ -104,7 +104,7 @@ class LargeCollectionsTest {
     Random random = new Random(4);
     List<String> items =
         IntStream.range(0, 1000)
-            .mapToObj(i -> {
+            .mapToObj(_ -> {
               byte[] bytes = new byte[5000];
               random.nextBytes(bytes);
               return HexFormat.of().formatHex(bytes);

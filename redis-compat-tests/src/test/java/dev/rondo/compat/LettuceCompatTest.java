@@ -131,7 +131,7 @@ class LettuceCompatTest extends LettuceTestCase {
     int many = isCluster() ? MANY / 10 : MANY;
     List<RedisFuture<Long>> replies =
         link()
-            .flushedAtOnce(async -> IntStream.range(0, many).mapToObj(i -> async.incr("counter")));
+            .flushedAtOnce(async -> IntStream.range(0, many).mapToObj(_ -> async.incr("counter")));
 
     assertThat(LettuceFutures.awaitAll(30, TimeUnit.SECONDS, replies.toArray(RedisFuture[]::new)))
         .isTrue();

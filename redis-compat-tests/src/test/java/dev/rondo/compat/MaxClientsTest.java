@@ -38,7 +38,7 @@ class MaxClientsTest extends AgainstEachServer {
       for (RawClient client : clients) {
         assertThat(client.call("PING").encode()).isEqualTo("+PONG\r\n");
       }
-      clients.remove(0).close();
+      clients.removeFirst().close();
       Awaitility.await().atMost(Duration.ofSeconds(30)).until(this::isNewClientServed);
     } finally {
       clients.forEach(RawClient::close);
@@ -64,7 +64,7 @@ class MaxClientsTest extends AgainstEachServer {
   private static boolean isServed(RawClient client) {
     try {
       return client.call("PING").encode().equals("+PONG\r\n");
-    } catch (UncheckedIOException e) {
+    } catch (UncheckedIOException _) {
       return false; // Refused and closed before the request was sent.
     }
   }

@@ -41,7 +41,7 @@ class OneSetupTest {
   static void start() {
     RondoProcess.requirePackaged();
     directPorts = RondoCluster.freePorts(NODES);
-    sentinelPort = RondoCluster.freePorts(1).get(0);
+    sentinelPort = RondoCluster.freePorts(1).getFirst();
     cluster =
         RondoCluster.start(
             NODES,
@@ -108,7 +108,7 @@ class OneSetupTest {
   @Test
   void theClientPortIsOneRedisWhileTheDirectPortIsACluster() {
     try (RawClient plain = cluster.node(0).connect();
-        RawClient direct = connect(directPorts.get(0))) {
+        RawClient direct = connect(directPorts.getFirst())) {
       assertThat(call(plain, "INFO").string()).contains("mode:standalone", "cluster_enabled:0");
       assertThat(call(direct, "INFO").string()).contains("mode:cluster", "cluster_enabled:1");
       assertThat(call(plain, "HELLO").children()).contains(Reply.bulk("standalone"));
@@ -134,7 +134,7 @@ class OneSetupTest {
     assertThat(RondoProcess.command(LIMIT, "status", "--port", port).output())
         .contains(":" + cluster.node(1).port());
     String bench = "bench --cluster --sessions 50 --clients 3 --warm-up 0 --requests 200 --port ";
-    assertThat(RondoProcess.command(LIMIT, (bench + directPorts.get(0)).split(" ")).output())
+    assertThat(RondoProcess.command(LIMIT, (bench + directPorts.getFirst()).split(" ")).output())
         .containsPattern("\n0 of \\d+ acknowledged writes lost");
   }
 
@@ -229,10 +229,10 @@ class OneSetupTest {
 
       stop = CompletableFuture.runAsync(node::shutDown, task -> new Thread(task).start());
       await().until(() -> served(client, own).isEmpty());
-      String moved = call(client, "set " + own.get(0) + " 1").string();
+      String moved = call(client, "set " + own.getFirst() + " 1").string();
       int successor = Integer.parseInt(moved.substring(moved.lastIndexOf(':') + 1));
       try (RawClient next = goRedis(successor)) {
-        expectOk(next, "set " + own.get(0) + " 1");
+        expectOk(next, "set " + own.getFirst() + " 1");
         assertThat(call(next, "cluster slots").encode())
             .doesNotContain(":" + directPorts.get(NODES - 1) + "\r");
       }

@@ -80,7 +80,7 @@ class Redis8Test extends AgainstEachServer {
         concurrently(each ->
             (int)
                 IntStream.range(0, 20)
-                    .mapToLong(i ->
+                    .mapToLong(_ ->
                         each.call("INCREX", "logins", "UBOUND", "25", "EX", "600", "ENX")
                             .children()
                             .get(1)

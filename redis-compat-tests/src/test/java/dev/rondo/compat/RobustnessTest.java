@@ -105,7 +105,7 @@ class RobustnessTest extends AgainstEachServer {
   private static void sendIgnoringClose(RawClient client, byte[] bytes) {
     try {
       client.sendRaw(bytes);
-    } catch (UncheckedIOException e) {
+    } catch (UncheckedIOException _) {
       client.close();
     }
   }
@@ -140,7 +140,7 @@ class RobustnessTest extends AgainstEachServer {
     }
     assertServed();
     assertThat(clientLines()).hasSizeGreaterThan(IDLE_CLIENTS);
-    assertThat(clients.get(0).call("PING").encode()).isEqualTo("+PONG\r\n");
+    assertThat(clients.getFirst().call("PING").encode()).isEqualTo("+PONG\r\n");
     assertThat(clients.get(IDLE_CLIENTS - 1).call("PING").encode()).isEqualTo("+PONG\r\n");
     clients.forEach(RawClient::close);
     Awaitility.await().atMost(LIMIT).until(() -> clientLines().size() < 10);
@@ -195,7 +195,7 @@ class RobustnessTest extends AgainstEachServer {
     for (int i = 0; i < UNREAD_REPLIES; i++) {
       try {
         assertThat(client.read().equals(expected)).isTrue();
-      } catch (UncheckedIOException e) {
+      } catch (UncheckedIOException _) {
         return DISCONNECTED;
       }
     }

@@ -214,7 +214,7 @@ class SeenByOthersTest extends AgainstEachServer {
     free.put("DISCARD", "+OK");
     free.put("RESET", "+RESET");
     free.put("QUIT", "+OK");
-    List<RawClient> inMulti = free.keySet().stream().map(command -> open()).toList();
+    List<RawClient> inMulti = free.keySet().stream().map(_ -> open()).toList();
     RawClient executing = open();
     RawClient writing = open();
     for (RawClient client : Stream.concat(inMulti.stream(), Stream.of(executing)).toList()) {

@@ -27,7 +27,7 @@ class SentinelPortTest {
   @BeforeAll
   static void start() {
     RondoProcess.requirePackaged();
-    int port = RondoCluster.freePorts(1).get(0);
+    int port = RondoCluster.freePorts(1).getFirst();
     sentinel = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     node = RondoProcess.start("--sentinel-port", "" + port, "--sentinel-master-names", "a b");
   }

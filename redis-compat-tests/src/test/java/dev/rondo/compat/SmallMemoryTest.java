@@ -106,7 +106,7 @@ class SmallMemoryTest {
   private static void sendSome(SocketChannel channel, String bytes) {
     try {
       channel.configureBlocking(false);
-      var unused = channel.write(ByteBuffer.wrap(bytes.getBytes(ISO_8859_1)));
+      var _ = channel.write(ByteBuffer.wrap(bytes.getBytes(ISO_8859_1)));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -198,12 +198,12 @@ class SmallMemoryTest {
   /** Sends what the socket takes of requests that never end; false when it is closed. */
   private static boolean takesMore(SocketChannel channel, ByteBuffer requests) {
     try {
-      var unused = channel.write(requests);
+      var _ = channel.write(requests);
       if (!requests.hasRemaining()) {
         requests.rewind();
       }
       return true;
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }

@@ -216,7 +216,7 @@ class TlsClientsTest {
               try (Jedis client = jedis()) {
                 client.set("k", "v");
                 served.incrementAndGet();
-              } catch (RuntimeException e) {
+              } catch (RuntimeException _) {
                 failed.incrementAndGet();
               }
               ThinkTime.pass();

@@ -65,7 +65,7 @@ class RequestDecoderLimitsTest {
   @Test
   void reservesUntilTheRequestWasHandedOver() {
     connection.collect(request("SET", "k", "x".repeat(100_000)));
-    connection.decode(arguments -> {
+    connection.decode(_ -> {
       assertThat(budget.reservedBytes()).isBetween(100_000L, 200_000L);
       return true;
     });
@@ -78,7 +78,7 @@ class RequestDecoderLimitsTest {
     connection.collect(request("SET", "k", "x".repeat(100_000)) + "PING\r\n");
     assertThatExceptionOfType(IllegalStateException.class)
         .isThrownBy(() ->
-            connection.decode(arguments -> {
+            connection.decode(_ -> {
               throw new IllegalStateException("a bug");
             }));
     assertThat(budget.reservedBytes()).isZero();
@@ -89,7 +89,7 @@ class RequestDecoderLimitsTest {
   @Test
   void maySeeItsDecoderClosedByTheSink() {
     connection.collect(request("SET", "k", "x".repeat(100_000)) + "PING\r\n");
-    connection.decode(arguments -> {
+    connection.decode(_ -> {
       connection.decoder().close();
       return true;
     });

@@ -110,10 +110,10 @@ class RequestDecoderTest {
     try (TestConnection connection = new TestConnection()) {
       connection.collect(PIPELINE);
       for (int i = 1; i <= REQUESTS.size(); i++) {
-        connection.decode(arguments -> false);
+        connection.decode(_ -> false);
         assertThat(connection.requests()).isEqualTo(REQUESTS.subList(0, i));
       }
-      connection.decode(arguments -> false);
+      connection.decode(_ -> false);
       assertThat(connection.requests()).isEqualTo(REQUESTS);
       assertThat(connection.unreadBytes()).isZero();
     }
@@ -135,7 +135,7 @@ class RequestDecoderTest {
     try (TestConnection connection =
         new TestConnection(() -> RequestLimits.DEFAULT, PayloadBudget.UNLIMITED)) {
       connection.collect(request("AUTH", "x") + request("a b c d e f g h i j k".split(" ")));
-      connection.decode(arguments -> {
+      connection.decode(_ -> {
         connection.decoder().authenticated(true);
         return true;
       });

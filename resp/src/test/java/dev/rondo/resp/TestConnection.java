@@ -47,7 +47,7 @@ final class TestConnection implements AutoCloseable {
 
   void receive(byte[] bytes, int offset, int length) {
     in.writeBytes(bytes, offset, length);
-    decode(arguments -> true);
+    decode(_ -> true);
   }
 
   /** Decodes what has been received and not consumed; {@code proceed} decides about pauses. */

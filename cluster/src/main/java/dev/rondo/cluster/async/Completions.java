@@ -34,7 +34,7 @@ public final class Completions {
 
   /** A completion that passes on only whether the operation has succeeded. */
   public static <A extends @Nullable Object> Completion<A> withoutResult(Completion<Done> done) {
-    return map(done, value -> Done.DONE);
+    return map(done, _ -> Done.DONE);
   }
 
   /** A completion that continues with the result, and passes on failures. */
@@ -71,7 +71,7 @@ public final class Completions {
   /** A completion that passes on a result, and runs {@code otherwise} in place of any failure. */
   public static <A extends @Nullable Object> Completion<A> orElse(
       Completion<A> done, Runnable otherwise) {
-    return orElseOn(Throwable.class, done, failure -> otherwise.run());
+    return orElseOn(Throwable.class, done, _ -> otherwise.run());
   }
 
   /** A completion that runs a task first, whatever the outcome. */
@@ -90,7 +90,7 @@ public final class Completions {
 
   /** A completion that only runs a task, whatever the outcome. */
   public static <A extends @Nullable Object> Completion<A> always(Runnable task) {
-    return of(value -> task.run(), cause -> task.run());
+    return of(_ -> task.run(), _ -> task.run());
   }
 
   /**

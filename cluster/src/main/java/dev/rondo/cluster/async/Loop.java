@@ -67,7 +67,7 @@ public final class Loop {
             return;
           }
           if (rest.hasNext()) {
-            step.accept(rest.next(), Completions.of(ended -> self.next(), failed));
+            step.accept(rest.next(), Completions.of(_ -> self.next(), failed));
           } else {
             all.success(Done.DONE);
           }

@@ -34,7 +34,7 @@ public final class QuickTimer {
   }
 
   private void schedule() {
-    var unused = scheduler.schedule(PERIOD_MILLIS, this::run);
+    var _ = scheduler.schedule(PERIOD_MILLIS, this::run);
   }
 
   private void run() {

@@ -21,6 +21,6 @@ public abstract class StateMachine<A> {
   public final Consumer<A> takeActions() {
     Consumer<A> taken = due;
     due = null;
-    return taken == null ? driver -> {} : taken;
+    return taken == null ? _ -> {} : taken;
   }
 }

@@ -132,7 +132,7 @@ final class Core {
             rings::members,
             () -> state.replicas(0).size());
     this.admission = new ClusterAdmission(rings, membership);
-    rings.beforeAnotherCluster((before, after) -> clocks.leaveCluster());
+    rings.beforeAnotherCluster((_, _) -> clocks.leaveCluster());
     beforeJoining(ring -> hybridTime.join(ring.identity().bootstrapMillis()));
     state.isReady(clocks::isReady);
     this.sync = new SlotSync(state, local, requests, timers, world.scheduler(), settings.repair());

@@ -112,7 +112,7 @@ final class DataPath {
                 timers),
             node.settings.databases());
     FlushRings flushRings = new FlushRings(world.store(), world.flushRingsFile());
-    node.rings.addListener((before, after) ->
+    node.rings.addListener((before, _) ->
         Optional.ofNullable(before).map(Topology::ring).ifPresent(flushRings::replaced));
     this.undo =
         new ClusterUndo(

@@ -74,7 +74,7 @@ public final class Node {
     this.data = new DataPath(core, forwards, this::isMoving);
     this.repair = new RepairPart(core, data, member.incarnation(), this::isMoving);
     this.ringPart = new RingPart(core, data, repair.recovery, seeds);
-    core.rings.addListener((before, after) -> core.clocks.ringChanged());
+    core.rings.addListener((_, _) -> core.clocks.ringChanged());
     this.inbox = new NodeInbox(core, data, ringPart, repair);
   }
 
@@ -88,7 +88,7 @@ public final class Node {
 
   /** Adds a task that runs when a new ring is in use, and the members are those of its cluster. */
   public void afterRingChange(Runnable task) {
-    core.rings.addListener((before, after) -> task.run());
+    core.rings.addListener((_, _) -> task.run());
   }
 
   private boolean isMoving() {
@@ -115,7 +115,7 @@ public final class Node {
                 giveWay(former);
               } else {
                 core.world.transport().forget(former);
-                var unused = core.world.scheduler().schedule(0, this::begin);
+                var _ = core.world.scheduler().schedule(0, this::begin);
               }
             });
   }
@@ -216,7 +216,7 @@ public final class Node {
 
   /** Runs a task repeatedly until the node stops, the first time after one period. */
   private void every(int periodMillis, Runnable task) {
-    var unused =
+    var _ =
         core.world
             .scheduler()
             .schedule(

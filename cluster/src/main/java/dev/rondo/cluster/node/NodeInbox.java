@@ -41,7 +41,7 @@ final class NodeInbox implements Inbox {
     new RelayService(core.state, core.requests, core.timers, core.transport, this)
         .addHandlers(table);
     this.handlers =
-        table.on(Message.Reply.class, (from, reply, replyTo) -> replied(from, reply)).complete();
+        table.on(Message.Reply.class, (from, reply, _) -> replied(from, reply)).complete();
   }
 
   /** Whether this node may take part: see {@link TwinCheck}. */

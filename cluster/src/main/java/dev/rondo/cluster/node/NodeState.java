@@ -39,10 +39,10 @@ final class NodeState extends LeasedState {
   private final NewSlots newSlots;
   private final UnreachableNodes absences;
   private final DelayProbe delays;
-  private volatile IntPredicate beingCleared = slot -> false;
+  private volatile IntPredicate beingCleared = _ -> false;
   private final RegionState region = new RegionState(this, this::regions, this::isUp);
   private volatile Regions regions = Regions.NONE;
-  private volatile Predicate<NodeId> recoversGlobally = node -> false;
+  private volatile Predicate<NodeId> recoversGlobally = _ -> false;
   private volatile BooleanSupplier hasLaggingRegions = () -> false;
   private volatile BooleanSupplier ready = () -> true;
 

@@ -161,7 +161,7 @@ final class Scope {
     table
         .on(
             ReadMessages.ReadConfirmed.class,
-            (from, read, replyTo) -> keyspace.readConfirmed(read, reads.replying(read, replyTo)))
+            (_, read, replyTo) -> keyspace.readConfirmed(read, reads.replying(read, replyTo)))
         .on(ReadMessages.ReadRanges.class, this::readRanges);
   }
 

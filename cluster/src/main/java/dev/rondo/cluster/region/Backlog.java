@@ -49,7 +49,7 @@ final class Backlog {
     private boolean isInFlight;
 
     Item(WriteRecord record, boolean isOfCluster, long beganMillis, Runnable whenLeft) {
-      this.key = record.rows().get(0).key();
+      this.key = record.rows().getFirst().key();
       this.record = record;
       this.isOfCluster = isOfCluster;
       this.beganMillis = beganMillis;

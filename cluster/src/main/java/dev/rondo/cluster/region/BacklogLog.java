@@ -103,11 +103,10 @@ final class BacklogLog {
 
   static Chunk chunkOf(List<Hint> hints) {
     Map<Key, List<Hint>> byKey = new LinkedHashMap<>();
-    hints.forEach(hint -> byKey.computeIfAbsent(hint.key(), key -> new ArrayList<>(2)).add(hint));
+    hints.forEach(hint -> byKey.computeIfAbsent(hint.key(), _ -> new ArrayList<>(2)).add(hint));
     List<Change> changes = new ArrayList<>();
     byKey.forEach((key, own) -> addChanges(key, own, changes));
-    return new Chunk(
-        changes, hints.size(), hints.isEmpty() ? 0 : hints.get(hints.size() - 1).sequence());
+    return new Chunk(changes, hints.size(), hints.isEmpty() ? 0 : hints.getLast().sequence());
   }
 
   /** The present row covers all hints of its key. Otherwise consecutive deltas become one. */

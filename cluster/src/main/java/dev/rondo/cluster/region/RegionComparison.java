@@ -89,7 +89,7 @@ final class RegionComparison {
     for (int slot = missing.nextSetBit(0); slot >= 0; slot = missing.nextSetBit(slot + 1)) {
       NodeId worker = workerOf(slot);
       if (worker != null) {
-        byWorker.computeIfAbsent(worker, first -> new BitSet()).set(slot);
+        byWorker.computeIfAbsent(worker, _ -> new BitSet()).set(slot);
       }
     }
     return byWorker;

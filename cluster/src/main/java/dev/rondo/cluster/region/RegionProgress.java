@@ -164,7 +164,7 @@ public final class RegionProgress {
 
   /** The longest lag that a live node of any region has reported, as it may be by now. */
   public synchronized long longestReportedLagMillis() {
-    return reports.longestLagMillis(number -> true, now());
+    return reports.longestLagMillis(_ -> true, now());
   }
 
   private synchronized RegionLag lagOf(Region region) {

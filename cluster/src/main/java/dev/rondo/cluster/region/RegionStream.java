@@ -57,7 +57,7 @@ final class RegionStream {
   private final BacklogLog log;
 
   /** One thread at a time sends, so the items leave in their order. */
-  private final Loop sending = new Loop(loop -> send());
+  private final Loop sending = new Loop(_ -> send());
 
   private volatile Region region;
   private volatile boolean mayReadLog;

@@ -185,8 +185,7 @@ public final class RegionStreams {
     RegionStream known = streams.get(region.number());
     return known != null
         ? known
-        : streams.computeIfAbsent(
-            region.number(), first -> new RegionStream(ofStreams, region, hints));
+        : streams.computeIfAbsent(region.number(), _ -> new RegionStream(ofStreams, region, hints));
   }
 
   private void sendUntilDeadline(
@@ -207,7 +206,7 @@ public final class RegionStreams {
                         "a region did not confirm the write; it may have been applied"));
               }
             });
-    NodeId holder = link.leaseholder(region, record.rows().get(0).key().slot());
+    NodeId holder = link.leaseholder(region, record.rows().getFirst().key().slot());
     if (holder == null) {
       // behind a partition, its leaseholder may serve without the write
       retrying.failure(ClusterException.unavailable("a region has no majority"));

@@ -92,7 +92,7 @@ public final class RegionSync {
       job =
           jobs.compute(
               leader,
-              (same, last) ->
+              (_, last) ->
                   last != null && last.request.comparison() == request.comparison()
                       ? last
                       : new Job(request));

@@ -88,7 +88,7 @@ final class RegionWatermark {
     placements = replicas;
     placedMillis = nowMillis;
     long present = upToMillis();
-    Sender former = senders.computeIfAbsent(FORMER_MEMBERS, first -> new Sender());
+    Sender former = senders.computeIfAbsent(FORMER_MEMBERS, _ -> new Sender());
     for (NodeId member : members) {
       if (!senders.containsKey(member)) {
         Sender joined = new Sender();

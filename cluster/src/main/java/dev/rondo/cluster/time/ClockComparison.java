@@ -434,6 +434,6 @@ public final class ClockComparison {
 
   /** Registers the messages that this class handles. */
   public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
-    table.on(ClockMessages.Clock.class, (from, question, replyTo) -> answer(question, replyTo));
+    table.on(ClockMessages.Clock.class, (_, question, replyTo) -> answer(question, replyTo));
   }
 }

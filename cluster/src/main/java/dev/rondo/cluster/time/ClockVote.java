@@ -80,7 +80,7 @@ record ClockVote(
     }
     List<Long> clocks = clocks();
     return clocks.size() * 2 > voters
-        ? new Outcome(clocks.get(clocks.size() - 1), isOverdue && clocks.size() == voters)
+        ? new Outcome(clocks.getLast(), isOverdue && clocks.size() == voters)
         : new Outcome(machine, false);
   }
 
@@ -99,7 +99,7 @@ record ClockVote(
 
   /** The earliest of the known clocks. */
   long earliest() {
-    return clocks().get(0);
+    return clocks().getFirst();
   }
 
   /** The known clocks of all machines, ascending. */

@@ -189,7 +189,7 @@ public final class HybridTime implements InstantSource {
           file.save(bound.encode());
           return Done.DONE;
         },
-        Completions.of(done -> saved(bound), this::failed));
+        Completions.of(_ -> saved(bound), this::failed));
   }
 
   private synchronized void saved(TimeBound bound) {

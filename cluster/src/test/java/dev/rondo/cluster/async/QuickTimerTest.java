@@ -12,7 +12,7 @@ class QuickTimerTest {
   private int extendingRun;
   private final QuickTimer timer =
       new QuickTimer(
-          (delayMillis, task) -> {
+          (_, task) -> {
             scheduled.add(task);
             return () -> {};
           },

@@ -52,12 +52,11 @@ public final class Command {
   }
 
   public static Command get() {
-    return new Command("GET", false, (key, now, given) -> new Result(shown(key), key));
+    return new Command("GET", false, (key, _, _) -> new Result(shown(key), key));
   }
 
   public static Command set(String value) {
-    return new Command(
-        "SET " + value, true, (key, now, given) -> new Result(OK, KeyState.of(value)));
+    return new Command("SET " + value, true, (_, _, _) -> new Result(OK, KeyState.of(value)));
   }
 
   /** SET with an expiry. */
@@ -65,7 +64,7 @@ public final class Command {
     return new Command(
         "SET %s PX %d".formatted(value, expiryMillis),
         true,
-        (key, now, given) -> new Result(OK, KeyState.of(value, now.later(expiryMillis))));
+        (_, now, _) -> new Result(OK, KeyState.of(value, now.later(expiryMillis))));
   }
 
   /** SET with NX: only if there is no key. */
@@ -73,7 +72,7 @@ public final class Command {
     return new Command(
         set.text + " NX",
         false,
-        (key, now, given) -> key.value() == null ? set.apply(key, now) : new Result(NIL, key));
+        (key, now, _) -> key.value() == null ? set.apply(key, now) : new Result(NIL, key));
   }
 
   /** SET with IFEQ: only if the key holds this value. */
@@ -102,7 +101,7 @@ public final class Command {
         text,
         false,
         value,
-        (key, now, given) ->
+        (key, now, _) ->
             value.equals(key.value()) == ifEqual
                 ? then.apply(key, now)
                 : new Result(otherwise, key));
@@ -112,7 +111,7 @@ public final class Command {
     return new Command(
         "INCR",
         false,
-        (key, now, given) -> {
+        (key, _, _) -> {
           String old = key.value() == null ? "0" : key.value();
           if (!INTEGER.matcher(old).matches()) {
             return new Result(NO_INTEGER, key);
@@ -123,8 +122,7 @@ public final class Command {
   }
 
   public static Command del() {
-    return new Command(
-        "DEL", true, (key, now, given) -> new Result(oneIfPresent(key), KeyState.ABSENT));
+    return new Command("DEL", true, (key, _, _) -> new Result(oneIfPresent(key), KeyState.ABSENT));
   }
 
   /** PEXPIRE with a time above 0. */
@@ -132,7 +130,7 @@ public final class Command {
     return new Command(
         "PEXPIRE " + millis,
         false,
-        (key, now, given) ->
+        (key, now, _) ->
             new Result(
                 oneIfPresent(key),
                 key.value() == null ? key : KeyState.of(key.value(), now.later(millis))));
@@ -149,7 +147,7 @@ public final class Command {
     return new Command(
         all.stream().map(Command::toString).collect(Collectors.joining("; ", "MULTI ", " EXEC")),
         all.stream().anyMatch(Command::overwrites),
-        (key, now, given) -> {
+        (key, now, _) -> {
           List<String> replies = new ArrayList<>();
           KeyState state = key;
           for (Command command : all) {

@@ -59,7 +59,7 @@ final class Configurations {
   boolean add(Configuration added) {
     List<Configuration> similar =
         byEssence.computeIfAbsent(
-            new Essence(added.state(), added.answered()), essence -> new ArrayList<>(1));
+            new Essence(added.state(), added.answered()), _ -> new ArrayList<>(1));
     for (Configuration present : similar) {
       if (isSubset(present.unanswered(), added.unanswered())) {
         return false;

@@ -122,7 +122,7 @@ public final class Linearizability {
               .withPatience(patience)
               .firstUnexplained()
           == null;
-    } catch (Search.UndecidedException e) {
+    } catch (Search.UndecidedException _) {
       return false; // the whole history is searched for longer
     }
   }
@@ -131,7 +131,7 @@ public final class Linearizability {
     try {
       return new Search(calls, before, toleranceNanos, MAX_STEPS_OF_PART).firstUnexplained()
           != null;
-    } catch (Search.UndecidedException e) {
+    } catch (Search.UndecidedException _) {
       return false; // then the calls keep more of their replies than necessary
     }
   }

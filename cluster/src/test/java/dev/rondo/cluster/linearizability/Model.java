@@ -35,7 +35,7 @@ public final class Model {
     for (String word : state.words()) {
       int end = word.indexOf('=');
       values
-          .computeIfAbsent(word.substring(0, end), key -> new ArrayList<>())
+          .computeIfAbsent(word.substring(0, end), _ -> new ArrayList<>())
           .add(word.substring(end + 1));
     }
   }
@@ -47,7 +47,7 @@ public final class Model {
 
   /** As {@link #command}, with an empty reply, for a command whose reply says nothing. */
   public static Command quiet(String line) {
-    return command(line, reply -> "");
+    return command(line, _ -> "");
   }
 
   private static Command command(String line, UnaryOperator<String> shown) {
@@ -90,9 +90,9 @@ public final class Model {
   }
 
   private String run(List<String> words) {
-    return words.get(0).equals("FLUSHDB")
+    return words.getFirst().equals("FLUSHDB")
         ? flush()
-        : run(words.get(0), words.subList(1, words.size()));
+        : run(words.getFirst(), words.subList(1, words.size()));
   }
 
   private String run(String name, List<String> arguments) {
@@ -144,7 +144,7 @@ public final class Model {
   /** Returns what the key held. */
   private List<String> put(String key, List<String> items) {
     List<String> before = get(key);
-    values.compute(key, (same, old) -> items.isEmpty() ? null : items);
+    values.compute(key, (_, _) -> items.isEmpty() ? null : items);
     if (items.isEmpty()) {
       expiries.keySet().removeIf(prefix -> prefix.startsWith(prefix(key)));
     }
@@ -185,7 +185,7 @@ public final class Model {
   }
 
   private long balance(String key) {
-    return get(key).isEmpty() ? 0 : Long.parseLong(get(key).get(0));
+    return get(key).isEmpty() ? 0 : Long.parseLong(get(key).getFirst());
   }
 
   private String increment(String key, long by) {
@@ -230,12 +230,12 @@ public final class Model {
 
   /** The field is the last argument. */
   private String onExpiryOfField(String name, String key, List<String> rest) {
-    String field = rest.get(rest.size() - 1);
+    String field = rest.getLast();
     if (!hasField(key, field)) {
       return "-2";
     }
     return switch (name) {
-      case "HPEXPIRE" -> number(expire(prefix(key, field), rest.get(0)));
+      case "HPEXPIRE" -> number(expire(prefix(key, field), rest.getFirst()));
       case "HPERSIST" -> expiries.remove(prefix(key, field)) == null ? "-1" : "1";
       default -> timeToLive(prefix(key, field));
     };
@@ -322,7 +322,7 @@ public final class Model {
   }
 
   private static String single(List<String> items) {
-    return items.isEmpty() ? Command.NIL : items.get(0);
+    return items.isEmpty() ? Command.NIL : items.getFirst();
   }
 
   private static String number(boolean isTrue) {

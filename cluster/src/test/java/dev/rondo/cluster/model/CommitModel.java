@@ -230,7 +230,7 @@ record CommitModel(List<Work> works, int plainRequests, @Nullable Cure without)
   @Override
   public State start() {
     State start = new State();
-    works.forEach(work -> start.attempts.add(new Attempt()));
+    works.forEach(_ -> start.attempts.add(new Attempt()));
     return start;
   }
 

@@ -86,7 +86,7 @@ enum Property {
       if (history.writes.stream().anyMatch(write -> write.writer() != Writer.LEASEHOLDER)) {
         return null;
       }
-      Row last = history.writes.get(history.writes.size() - 1).after();
+      Row last = history.writes.getLast().after();
       return history.rows.stream()
           .filter(row -> !row.merge(last).equals(last))
           .map(row -> row + " outlasts " + last)

@@ -74,12 +74,12 @@ final class RegionMergeModelTest {
     World(boolean isFinal, Form form) {
       rules = new GenerationRules();
       rules.applyWhile(() -> true, () -> form == Form.HISTORY);
-      rules.finalDeletionOf(key -> isFinal);
+      rules.finalDeletionOf(_ -> isFinal);
       write(
           0,
           Change.putCollection(
               true, DataType.HASH, fields(USER, "cart", "seen"), nowMillis + TTL_MILLIS));
-      rows[1] = inFlight.remove(0).row();
+      rows[1] = inFlight.removeFirst().row();
       rules.applyWhile(() -> true, () -> form != Form.FORMAT_10);
     }
 
@@ -130,7 +130,7 @@ final class RegionMergeModelTest {
       rows[region] =
           Versions.write(
                   before,
-                  (current, now) -> change,
+                  (_, _) -> change,
                   LeaseActors.ofRegion(region + 1),
                   termMillis,
                   ClockPruning.DEFAULT,
@@ -180,7 +180,7 @@ final class RegionMergeModelTest {
       boolean isActive = !wasDeleted && nowMillis < renewedUntilMillis;
       World streamed = new World(this, "heal");
       while (!streamed.inFlight.isEmpty()) {
-        streamed.receive(streamed.inFlight.get(0).to());
+        streamed.receive(streamed.inFlight.getFirst().to());
       }
       Entry exchanged = streamed.rows[0].merge(streamed.rows[1]);
       assertThat(exchanged.version())
@@ -337,10 +337,10 @@ final class RegionMergeModelTest {
   void failedWriteThatBothRegionsHaveMergedUndoesNoLogout() {
     World world = new World(true);
     Entry chosen = world.rows[0];
-    world.rules.finalDeletionOf(key -> false);
+    world.rules.finalDeletionOf(_ -> false);
     world =
         failedOver(world.after(Step.UPDATE, 0).after(Step.RECEIVE, 1).after(Step.RENEW, 1), chosen);
-    world.rules.finalDeletionOf(key -> true);
+    world.rules.finalDeletionOf(_ -> true);
     world =
         world
             .after(Step.RECEIVE, 0)

@@ -169,7 +169,7 @@ final class SettlingModel implements Search.Model<SettlingModel.State> {
     long upTo = state.promisedUpTo;
     int peer = peers.get(state.compared);
     if (state.leaders == null) {
-      steps.add(state.inRound(upTo, state.compared, state.copies.get(0)), "0 reads its row");
+      steps.add(state.inRound(upTo, state.compared, state.copies.getFirst()), "0 reads its row");
     } else if (allowsSettling(state.leaders.version, state.copies.get(peer).version, upTo)) {
       steps.add(state.inRound(upTo, state.compared + 1, null), "0 finds %d equal", peer);
     }

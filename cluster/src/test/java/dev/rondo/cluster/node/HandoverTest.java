@@ -23,12 +23,12 @@ class HandoverTest {
     AtomicInteger looks = new AtomicInteger();
     try (TestPeers peers = new TestPeers(FOUR)) {
       peers.replicas = List.of(TestPeers.SELF);
-      peers.handedOver = slot -> looks.getAndIncrement() == 0;
+      peers.handedOver = _ -> looks.getAndIncrement() == 0;
       ReplicatedKeyspace coordinator = peers.coordinator(1, 0, FOUR);
       coordinator.update(
           TestPeers.key("k"),
           Consistency.ONE,
-          (current, now) -> Change.keep("done"),
+          (_, _) -> Change.keep("done"),
           new Completion<>() {
             @Override
             public void success(String answer) {

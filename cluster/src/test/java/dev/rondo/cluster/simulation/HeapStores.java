@@ -46,7 +46,7 @@ public final class HeapStores {
             new SimLog(),
             new SimBodyFiles(),
             new DiskGuard(0, () -> Long.MAX_VALUE, new DiskReserve(unused, 0)),
-            (key, row) -> {},
+            (_, _) -> {},
             new PlatformThreads(1),
             new StoreLimits(
                 TableLimits.of(cacheBytes),

@@ -45,7 +45,7 @@ public record Scenario(String testClass, String method, Consumer<Simulation> bod
     StackTraceElement test =
         Stream.of(new Throwable().getStackTrace())
             .filter(element -> element.getClassName().endsWith("Test"))
-            .reduce((inner, outer) -> outer)
+            .reduce((_, outer) -> outer)
             .orElseThrow();
     String name = test.getClassName();
     return new Scenario(name.substring(name.lastIndexOf('.') + 1), test.getMethodName(), body);

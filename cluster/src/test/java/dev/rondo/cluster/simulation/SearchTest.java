@@ -20,7 +20,7 @@ final class SearchTest {
   private final List<String> played = Collections.synchronizedList(new ArrayList<>());
 
   private Scenario scenario(String name, Consumer<Simulation> body) {
-    return new Scenario("SomeSimulationTest", name, body.andThen(ended -> played.add(name)));
+    return new Scenario("SomeSimulationTest", name, body.andThen(_ -> played.add(name)));
   }
 
   private boolean search(int runs, boolean keepsGoing, Scenario... scenarios) {
@@ -54,7 +54,7 @@ final class SearchTest {
             search(
                 600,
                 false,
-                scenario("fixed", simulation -> {}),
+                scenario("fixed", _ -> {}),
                 scenario("small", enumerationOf(24)),
                 scenario("large", enumerationOf(10_000))))
         .isTrue();
@@ -124,7 +124,7 @@ final class SearchTest {
   @Test
   void collectedScenariosAreNotPlayed() {
     List<Scenario> scenarios =
-        Seeds.collect(() -> Seeds.run(Seeds.count(1), simulation -> played.add("played")));
+        Seeds.collect(() -> Seeds.run(Seeds.count(1), _ -> played.add("played")));
 
     assertThat(scenarios)
         .extracting(Scenario::method)

@@ -92,7 +92,7 @@ public final class SimTable implements Table {
 
   private void change(Family family, byte[] key, byte @Nullable [] value) {
     byte[] before = set(family, key, value);
-    unflushed.get(unflushed.size() - 1).add(table -> table.set(family, key, before));
+    unflushed.getLast().add(table -> table.set(family, key, before));
   }
 
   @Override
@@ -115,7 +115,7 @@ public final class SimTable implements Table {
   @Override
   public synchronized Snapshot snapshot() {
     Map<Family, Rows> then = new EnumMap<>(families);
-    then.replaceAll((family, rows) -> rows.held());
+    then.replaceAll((_, rows) -> rows.held());
     return new Snapshot() {
       @Override
       public byte @Nullable [] get(Family family, byte[] key) {

@@ -45,8 +45,8 @@ final class SimulationTest {
   }
 
   private void start() {
-    one.start(node -> new Log());
-    two.start(node -> new Log());
+    one.start(_ -> new Log());
+    two.start(_ -> new Log());
   }
 
   private void send(int number) {
@@ -133,7 +133,7 @@ final class SimulationTest {
     two.scheduler().schedule(10, () -> seen.add("timer of a former life"));
     send(2);
     two.crash();
-    two.start(node -> new Log());
+    two.start(_ -> new Log());
     settle();
     assertThat(seen).containsExactly("disconnected two:2");
     assertThat(two.isRunning()).isTrue();
@@ -151,7 +151,7 @@ final class SimulationTest {
             one.transport()
                 .send(two.address(), ConnectionClass.DATA, new WriteMessages.HintsDelivered(2)))
         .isTrue();
-    two.start(node -> new Log());
+    two.start(_ -> new Log());
     settle();
     assertThat(seen).containsExactly("hints 1", "disconnected two:2");
   }

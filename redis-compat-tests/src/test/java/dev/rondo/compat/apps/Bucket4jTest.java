@@ -67,10 +67,10 @@ class Bucket4jTest extends AppTestCase {
       Callable<Long> greedy =
           () -> {
             Bucket bucket = bucket(manager, key);
-            return IntStream.range(0, CAPACITY).filter(i -> bucket.tryConsume(1)).count();
+            return IntStream.range(0, CAPACITY).filter(_ -> bucket.tryConsume(1)).count();
           };
       List<Callable<Long>> all = new ArrayList<>();
-      IntStream.range(0, threads).forEach(i -> all.add(greedy));
+      IntStream.range(0, threads).forEach(_ -> all.add(greedy));
       long given = 0;
       for (Future<Long> one : pool.invokeAll(all)) {
         given += one.get();

@@ -29,7 +29,7 @@ class ConsoleTest {
   void logIn() throws IOException {
     RondoProcess.requirePackaged();
     List<Integer> consoles = RondoCluster.freePorts(3);
-    browser = new Browser(consoles.get(0));
+    browser = new Browser(consoles.getFirst());
     cluster =
         RondoCluster.start(
             3,
@@ -139,7 +139,7 @@ class ConsoleTest {
     awaitVerdict("Safe");
     try (RawClient client = connect(1)) {
       client.call("CLIENT", "SETNAME", "asking");
-      IntStream.range(0, 3).forEach(i -> client.call("EVAL", "return {err='MADEUP text'}", "0"));
+      IntStream.range(0, 3).forEach(_ -> client.call("EVAL", "return {err='MADEUP text'}", "0"));
       goTo("");
       browser.await("tr:has-text('MADEUP') [data-title=Replies]:has(:text-is('3'))");
       assertThat(browser.texts(".graph.disk figcaption"))

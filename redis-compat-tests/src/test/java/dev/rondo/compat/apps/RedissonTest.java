@@ -202,7 +202,7 @@ class RedissonTest extends AppTestCase {
     assertThat(map.size()).isEqualTo(1);
     int many = Effort.of(250, 1_000);
     for (int i = 0; i < many; i++) {
-      var unused = map.fastPutAsync("many:" + i, "v");
+      var _ = map.fastPutAsync("many:" + i, "v");
     }
     Loss.await("all are put", () -> same.size() == many + 1);
     assertThat(same.keySet("many:*", 100)).hasSize(many);

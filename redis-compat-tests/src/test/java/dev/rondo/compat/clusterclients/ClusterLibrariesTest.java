@@ -194,7 +194,7 @@ class ClusterLibrariesTest {
   }
 
   private int seedPort() {
-    return startsAtDirectPort ? directPorts.get(0) : nodes.get(0).port();
+    return startsAtDirectPort ? directPorts.getFirst() : nodes.getFirst().port();
   }
 
   private void connect(String suffix) throws IOException {

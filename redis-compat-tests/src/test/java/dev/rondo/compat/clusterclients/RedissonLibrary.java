@@ -52,7 +52,7 @@ final class RedissonLibrary implements ClusterLibrary {
   public void subscribe(String channel) {
     client
         .getShardedTopic(channel)
-        .addListener(String.class, (from, message) -> messages.add(message));
+        .addListener(String.class, (_, message) -> messages.add(message));
   }
 
   @Override

@@ -114,7 +114,7 @@ final class Arguments {
     type("hll-key", r -> prefix + oneOf(r, "hll1", "hll2", "hll3"), List.of());
     String stream = prefix + "stream";
     type("stream", r -> r.nextInt(8) > 0 ? stream : oneOf(r, favourites), keys);
-    type("same-stream", r -> stream, List.of());
+    type("same-stream", _ -> stream, List.of());
     type("key", r -> oneOf(r, r.nextInt(4) > 0 ? favourites : keys), keys);
     strings();
     numbers();
@@ -445,7 +445,7 @@ final class Arguments {
         "type-name",
         r -> oneOf(r, "string", "STRING", "list", "hash"),
         List.of("", "nosuch", "str"));
-    type("cursor", r -> "0", List.of("abc", "-1", "", "1.5", "18446744073709551616", " 0", "0x0"));
+    type("cursor", _ -> "0", List.of("abc", "-1", "", "1.5", "18446744073709551616", " 0", "0x0"));
   }
 
   private static String value(RandomGenerator random) {

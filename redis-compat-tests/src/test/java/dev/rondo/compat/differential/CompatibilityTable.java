@@ -114,7 +114,7 @@ public final class CompatibilityTable {
   /** Whether the server says that it has no such command. */
   private boolean isMissing(String name) {
     Reply info = server.call("COMMAND", "INFO", name);
-    return !info.isError() && info.children().size() == 1 && info.children().get(0).isNull();
+    return !info.isError() && info.children().size() == 1 && info.children().getFirst().isNull();
   }
 
   private void section(String title, List<String> names) {

@@ -18,8 +18,8 @@ record Difference(
 
   /** The last command that was sent. */
   Command command() {
-    List<Command> commands = steps.get(steps.size() - 1).commands();
-    return commands.get(commands.size() - 1);
+    List<Command> commands = steps.getLast().commands();
+    return commands.getLast();
   }
 
   /** What differences of the same cause probably have in common. */

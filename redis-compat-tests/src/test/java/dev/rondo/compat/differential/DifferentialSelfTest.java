@@ -108,7 +108,7 @@ class DifferentialSelfTest {
 
   private static String firstWord(Template template) {
     return template instanceof Template.Sequence sequence
-            && sequence.parts().get(0) instanceof Template.Literal literal
+            && sequence.parts().getFirst() instanceof Template.Literal literal
         ? literal.text()
         : "";
   }

@@ -62,7 +62,7 @@ class GrammarTest {
     assertThat(grammar.rows())
         .extracting(Grammar.Row::oneNodeOnly)
         .containsExactly(false, true, true);
-    assertThat(grammar.forCluster().rows()).containsExactly(grammar.rows().get(0));
+    assertThat(grammar.forCluster().rows()).containsExactly(grammar.rows().getFirst());
   }
 
   @ParameterizedTest
@@ -73,7 +73,7 @@ class GrammarTest {
 
   @Test
   void everyTypeInTheGrammarIsDeclared() {
-    SequenceGenerator generator = new SequenceGenerator(Grammar.load(99), seed -> "");
+    SequenceGenerator generator = new SequenceGenerator(Grammar.load(99), _ -> "");
     assertThat(IntStream.range(0, 2_000).mapToObj(generator::generate)).doesNotContainNull();
   }
 

@@ -181,11 +181,10 @@ final class Lockstep implements AutoCloseable {
   /** Both replies when they differ, the reference's first. */
   private Optional<Reply[]> perform(Step step, Map<Integer, Link> links) {
     Link link =
-        links.computeIfAbsent(
-            step.connection(), number -> new Link(reference.server, subject.server));
+        links.computeIfAbsent(step.connection(), _ -> new Link(reference.server, subject.server));
     if (link.inMulti
         && (!(step instanceof Step.Call)
-            || normalization.version().breaksTransaction(step.commands().get(0)))) {
+            || normalization.version().breaksTransaction(step.commands().getFirst()))) {
       return Optional.empty();
     }
     Reply expected;
@@ -201,7 +200,7 @@ final class Lockstep implements AutoCloseable {
       expected = sent ? read(link.reference) : CLOSED;
       actual = sentToSubject ? read(link.subject) : CLOSED;
     }
-    Command last = step.commands().get(step.commands().size() - 1);
+    Command last = step.commands().getLast();
     if (mayLag(step, link)) {
       for (int i = 0; i < MAX_LOOKS && isDifferent(last, link, expected, actual); i++) {
         actual = lookAgain(step, link.subject);
@@ -225,14 +224,14 @@ final class Lockstep implements AutoCloseable {
     if (step instanceof Step.FullScan scan) {
       return scanAll(client, scan);
     }
-    return send(client, step.commands().get(0).encode()) ? read(client) : CLOSED;
+    return send(client, step.commands().getFirst().encode()) ? read(client) : CLOSED;
   }
 
   /** Whether the subject may show in a moment what it does not show yet. */
   private boolean mayLag(Step step, Link link) {
     return !link.inMulti
         && !(step instanceof Step.Muted)
-        && normalization.mayLag(step.commands().get(0));
+        && normalization.mayLag(step.commands().getFirst());
   }
 
   /** Redis's WATCH misses a string that BITFIELD makes longer while it refuses all writes. */
@@ -262,7 +261,7 @@ final class Lockstep implements AutoCloseable {
   /** Keeps up with what the reply says about the connection's state. */
   private static Optional<Reply[]> follow(
       Step step, Link link, Reply reply, Map<Integer, Link> links) {
-    Command command = step.commands().get(0);
+    Command command = step.commands().getFirst();
     if (reply.equals(Reply.line("+QUEUED"))) {
       link.queued.add(command);
       return Optional.empty();
@@ -303,7 +302,7 @@ final class Lockstep implements AutoCloseable {
     try {
       client.sendRaw(bytes);
       return true;
-    } catch (UncheckedIOException e) {
+    } catch (UncheckedIOException _) {
       return false; // The server closed the connection, which is then its answer.
     }
   }

@@ -145,7 +145,7 @@ final class Normalization {
               "Redis takes numbers to sort for none after any command met a number that was too"
                   + " large for a double.",
               names("SORT", "SORT_RO"),
-              (redis, rondo) ->
+              (redis, _) ->
                   redis.isError() && redis.string().contains("can't be converted into double")),
           rule(
               "With ALPHA, Redis compares only up to a zero byte, and items that are equal so far"
@@ -448,7 +448,7 @@ final class Normalization {
   }
 
   private static boolean isWholeScan(Reply reply) {
-    return reply.children().get(0).string().equals("0");
+    return reply.children().getFirst().string().equals("0");
   }
 
   private static boolean areEncodingsOfOneType(Reply a, Reply b) {
@@ -505,7 +505,7 @@ final class Normalization {
       return reply;
     }
     Map<String, Reply> pairs = pairs(reply);
-    keys.forEach(key -> pairs.computeIfPresent(key, (k, v) -> Reply.bulk("left out")));
+    keys.forEach(key -> pairs.computeIfPresent(key, (_, _) -> Reply.bulk("left out")));
     return fromPairs(reply, pairs);
   }
 
@@ -554,7 +554,7 @@ final class Normalization {
     Set<String> own = Set.of("config|share", "config|shared", "config|unshare");
     return subcommands.withChildren(
         subcommands.children().stream()
-            .filter(info -> !own.contains(info.children().get(0).string()))
+            .filter(info -> !own.contains(info.children().getFirst().string()))
             .map(Normalization::commandInfo)
             .toList());
   }
@@ -564,7 +564,7 @@ final class Normalization {
       return reply;
     }
     Map<String, Reply> commands = pairs(reply);
-    commands.replaceAll((name, docs) -> fromPairs(docs, onlySinceAndGroup(pairs(docs))));
+    commands.replaceAll((_, docs) -> fromPairs(docs, onlySinceAndGroup(pairs(docs))));
     return fromPairs(reply, commands);
   }
 

@@ -41,7 +41,7 @@ record Recording(List<List<Exchange>> groups) {
     }
 
     Command last() {
-      return commands.get(commands.size() - 1);
+      return commands.getLast();
     }
 
     /** The commands between MULTI and EXEC; the command itself if there is no transaction. */
@@ -81,7 +81,7 @@ record Recording(List<List<Exchange>> groups) {
     for (Exchange exchange : all) {
       String key = exchange.keys().stream().findFirst().orElse("");
       String group = key.substring(0, key.indexOf('}', PREFIX.length()) + 1);
-      groups.computeIfAbsent(group, tag -> new ArrayList<>()).add(exchange);
+      groups.computeIfAbsent(group, _ -> new ArrayList<>()).add(exchange);
     }
     return new Recording(List.copyOf(groups.values()));
   }

@@ -81,8 +81,8 @@ final class Replay {
     StringBuilder request = new StringBuilder();
     exchange.commands().forEach(command -> request.append(command.encode()));
     server.sendRaw(request.toString());
-    List<Reply> replies = exchange.commands().stream().map(command -> server.read()).toList();
-    Reply last = replies.get(replies.size() - 1);
+    List<Reply> replies = exchange.commands().stream().map(_ -> server.read()).toList();
+    Reply last = replies.getLast();
     if (replies.size() == 1) {
       boolean isSame =
           Normalization.OF_ONE_NODE.equivalent(exchange.last(), exchange.reply(), last);
@@ -95,12 +95,12 @@ final class Replay {
     }
     boolean isSame =
         Normalization.OF_ONE_NODE.equivalentExec(exchange.inner(), exchange.reply(), last);
-    note(exchange.commands().get(0), true, last, last);
+    note(exchange.commands().getFirst(), true, last, last);
     return note(exchange.last(), isSame, exchange.reply(), last);
   }
 
   private boolean note(Command command, boolean isSame, Reply expected, Reply actual) {
-    Outcome outcome = outcomes.computeIfAbsent(nameOf(command), name -> new Outcome());
+    Outcome outcome = outcomes.computeIfAbsent(nameOf(command), _ -> new Outcome());
     if (isSame) {
       outcome.same++;
       return true;

@@ -146,7 +146,7 @@ final class SequenceGenerator {
 
     private Command mutedCommand() {
       while (true) {
-        Command command = draw(anyRow()).get(0);
+        Command command = draw(anyRow()).getFirst();
         if (!NEVER_MUTED.contains(command.name())) {
           return command;
         }

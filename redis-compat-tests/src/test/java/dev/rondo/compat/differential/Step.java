@@ -25,7 +25,7 @@ sealed interface Step {
 
     @Override
     public Step withCommands(List<Command> others) {
-      return new Call(connection, others.get(0));
+      return new Call(connection, others.getFirst());
     }
 
     @Override
@@ -74,7 +74,7 @@ sealed interface Step {
 
     @Override
     public Step withCommands(List<Command> others) {
-      List<String> words = others.get(0).words();
+      List<String> words = others.getFirst().words();
       return new FullScan(connection, words.subList(Math.min(2, words.size()), words.size()));
     }
 

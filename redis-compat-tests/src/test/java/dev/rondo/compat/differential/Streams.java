@@ -37,7 +37,7 @@ final class Streams {
     }
     int size = parts.size();
     // [id, consumer, time, deliveries] or, of one consumer, [id, time, deliveries].
-    if ((size == 3 || size == 4) && isId(parts.get(0)) && parts.get(size - 2).type() == ':') {
+    if ((size == 3 || size == 4) && isId(parts.getFirst()) && parts.get(size - 2).type() == ':') {
       List<Reply> kept = new ArrayList<>(parts);
       kept.remove(size - 2);
       return reply.withChildren(kept);
@@ -77,7 +77,7 @@ final class Streams {
   }
 
   private static boolean isNamed(List<Reply> parts) {
-    return parts.size() % 2 == 0 && !parts.isEmpty() && isWord(parts.get(0), "name", "length");
+    return parts.size() % 2 == 0 && !parts.isEmpty() && isWord(parts.getFirst(), "name", "length");
   }
 
   private static boolean isWord(Reply part, String... words) {

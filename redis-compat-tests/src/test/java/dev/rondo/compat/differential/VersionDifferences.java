@@ -29,7 +29,7 @@ record VersionDifferences(double redisVersion) {
           rule(
               "The id + is new in Redis 7.4.",
               command -> command.name().startsWith("XREAD") && command.words().contains("+"),
-              (redis, rondo) -> says(redis, "Invalid stream ID")),
+              (redis, _) -> says(redis, "Invalid stream ID")),
           rule(
               "Redis 7.0 miscounts what a group has read after entries were trimmed or deleted.",
               names("XINFO"),
@@ -40,7 +40,7 @@ record VersionDifferences(double redisVersion) {
           rule(
               "Redis 8 checks the range before it looks at the key.",
               names("BITCOUNT", "BITPOS"),
-              (redis, rondo) -> says(redis, "syntax error") || says(redis, "not an integer")),
+              (redis, _) -> says(redis, "syntax error") || says(redis, "not an integer")),
           rule(
               "Redis 8 comes with modules.",
               names("HELLO"),
@@ -72,7 +72,7 @@ record VersionDifferences(double redisVersion) {
           rule(
               "Redis 8 refuses the lowest integer as a rank.",
               names("LPOS").and(command -> command.words().contains(LOWEST_INTEGER)),
-              (redis, rondo) -> says(redis, "out of range")),
+              (redis, _) -> says(redis, "out of range")),
           reworded(names("HELLO"), "NOAUTH HELLO must be called "),
           reworded(names("XREAD", "XREADGROUP"), "ERR Unbalanced "),
           reworded(

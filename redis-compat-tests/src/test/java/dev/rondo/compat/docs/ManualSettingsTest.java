@@ -73,7 +73,7 @@ class ManualSettingsTest {
   void aNodeStartsWithEachVariable() throws IOException {
     Map<String, Set<String>> shown = new TreeMap<>();
     for (MatchResult match : VARIABLE.matcher(manual()).results().toList()) {
-      Set<String> values = shown.computeIfAbsent(match.group(1), name -> new LinkedHashSet<>());
+      Set<String> values = shown.computeIfAbsent(match.group(1), _ -> new LinkedHashSet<>());
       Stream.of(2, 3).map(match::group).filter(value -> value != null).forEach(values::add);
     }
     assertThat(shown).containsKeys("RONDO_BACKUP_OPTIONS", "RONDO_JAVA_OPTS", "RONDO_PORT");
@@ -129,7 +129,7 @@ class ManualSettingsTest {
   @ParameterizedTest(name = "file {index}")
   @MethodSource("configFiles")
   void aNodeStartsWithEachConfigFile(String text) throws IOException {
-    int port = RondoCluster.freePorts(1).get(0);
+    int port = RondoCluster.freePorts(1).getFirst();
     Map<String, String> local = new HashMap<>();
     local.put("bind", "127.0.0.1");
     local.put("port", "" + port);
@@ -147,7 +147,7 @@ class ManualSettingsTest {
     if (local.containsKey(name)) {
       return name + " " + local.get(name);
     }
-    return name.endsWith("-port") ? name + " " + RondoCluster.freePorts(1).get(0) : line;
+    return name.endsWith("-port") ? name + " " + RondoCluster.freePorts(1).getFirst() : line;
   }
 
   private void assertStarts(List<String> environment, String... arguments) throws IOException {

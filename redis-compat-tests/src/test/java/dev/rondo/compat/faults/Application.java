@@ -78,7 +78,7 @@ final class Application implements AutoCloseable {
             .dontCatchUncaughtExceptions()
             .atMost(CONNECT_LIMIT)
             .ignoreExceptions()
-            .until(connect::get, connected -> true)) {
+            .until(connect::get, _ -> true)) {
       for (int i = 0; !isOver; i++) {
         try {
           record(library.visit(prefix + ":" + i));

@@ -61,7 +61,7 @@ class BacklogUpgradeTest {
         restartWithBacklog(cluster, i, RondoProcess::upgrade);
       }
       restartWithBacklog(cluster, 0, node -> node.upgradeTo(Release.PREVIOUS.lib()));
-      west.get(0).upgrade();
+      west.getFirst().upgrade();
       west.subList(1, NODES).forEach(RondoProcess::restart);
       cluster.awaitAllUp();
 

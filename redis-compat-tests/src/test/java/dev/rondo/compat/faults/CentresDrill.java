@@ -109,7 +109,7 @@ final class CentresDrill implements AutoCloseable {
    */
   private record Kind(IntFunction<List<String>> command, IntFunction<Reply> expected) {
     static Kind ofWrite(IntFunction<List<String>> command) {
-      return new Kind(command, i -> Reply.line("+OK"));
+      return new Kind(command, _ -> Reply.line("+OK"));
     }
   }
 

@@ -113,8 +113,7 @@ final class CheckedSessions implements AutoCloseable {
         if (replies.stream().noneMatch(Reply::isError)) {
           return;
         }
-        assertThat(replies.get(replies.size() - 1).text())
-            .matches("(TIMEOUT|CLUSTERDOWN|TRYAGAIN) .*");
+        assertThat(replies.getLast().text()).matches("(TIMEOUT|CLUSTERDOWN|TRYAGAIN) .*");
         Reply value =
             await()
                 .pollInSameThread()
@@ -183,7 +182,7 @@ final class CheckedSessions implements AutoCloseable {
         if (steps >= leastSteps && model.equals(actual)) {
           return;
         }
-        var unused = step(steps, model);
+        var _ = step(steps, model);
       }
       assertThat(actual)
           .as("the keys after any of %d to %d steps", leastSteps, mostSteps)

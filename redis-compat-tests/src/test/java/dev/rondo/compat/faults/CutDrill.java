@@ -135,7 +135,7 @@ final class CutDrill implements AutoCloseable {
           .until(() -> values(node, "both").equals(List.of("minority", "majority")));
       equal("minority", call(i, "GET", "both").string());
     }
-    String context = call(0, "SIBLINGS", "both").children().get(0).string();
+    String context = call(0, "SIBLINGS", "both").children().getFirst().string();
     equal("OK", call(1, "RESOLVE", "both", context, "settled").string());
     for (int i = 0; i < NODES; i++) {
       int node = i;

@@ -57,7 +57,7 @@ final class Equality {
                     .flatMap(node -> differences(node, expected).keySet().stream())
                     .toList(),
             keys -> keys.size() <= MOST_IN_FLIGHT && Set.copyOf(keys).size() == keys.size());
-    String port = Integer.toString(nodes.get(0).getPort());
+    String port = Integer.toString(nodes.getFirst().getPort());
     Program.Result repair = RondoProcess.command(REPAIR_LIMIT, "repair", "--wait", "--port", port);
     assertThat(repair.exitCode()).as(repair.output()).isZero();
   }

@@ -67,8 +67,8 @@ final class FailoverCluster implements AutoCloseable {
                         .mapToObj(FailoverCluster::masterAt)
                         .distinct()
                         .toList(),
-                masters -> masters.size() == 1 && masters.get(0) >= 0);
-    return named.get(0);
+                masters -> masters.size() == 1 && masters.getFirst() >= 0);
+    return named.getFirst();
   }
 
   /** The node that a sentinel names; negative unless it knows all other sentinels. */
@@ -79,7 +79,7 @@ final class FailoverCluster implements AutoCloseable {
         return -1;
       }
       Reply address = client.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", Libraries.MASTER);
-      return addresses(0, PORT).indexOf(address.children().get(0).string() + ":" + PORT);
+      return addresses(0, PORT).indexOf(address.children().getFirst().string() + ":" + PORT);
     } catch (UncheckedIOException closed) {
       return -1;
     }
@@ -123,7 +123,7 @@ final class FailoverCluster implements AutoCloseable {
     for (String line : System.getenv().getOrDefault("MORE_SENTINEL_CLIENTS", "").split(",", -1)) {
       if (!line.isBlank()) {
         List<String> command = List.of(line.strip().split(" +"));
-        all.add(() -> program(command.get(0), command, round, sentinels));
+        all.add(() -> program(command.getFirst(), command, round, sentinels));
       }
     }
     return all;

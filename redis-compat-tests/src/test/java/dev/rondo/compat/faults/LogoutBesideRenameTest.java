@@ -32,7 +32,7 @@ class LogoutBesideRenameTest {
 
   @Test
   void deletingTheOldNameEndsTheSessionOrFindsNothing() {
-    Map<String, Integer> results = race((oldKey, newKey) -> new String[] {"DEL", oldKey});
+    Map<String, Integer> results = race((oldKey, _) -> new String[] {"DEL", oldKey});
 
     assertThat(results.keySet())
         .as("%s", results)

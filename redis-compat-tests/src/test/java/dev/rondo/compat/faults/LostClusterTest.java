@@ -86,7 +86,7 @@ class LostClusterTest {
 
     assertThat(succeed(store.from(location), "backup", "list"))
         .containsPattern(ofTwo.name() + " +\\S+Z +complete +2/3 +\\d+ +\\d+")
-        .containsPattern(ofThree.get(0).name() + " +\\S+Z +complete +3/3");
+        .containsPattern(ofThree.getFirst().name() + " +\\S+Z +complete +3/3");
     try (RondoCluster five = RondoCluster.startPatient(5);
         RawClient client = five.node(4).connect()) {
       for (Taken taken : ofThree) {
@@ -178,7 +178,7 @@ class LostClusterTest {
   }
 
   private static List<String> storedFiles() {
-    return store.list(store.list("single/files").get(0));
+    return store.list(store.list("single/files").getFirst());
   }
 
   private static void aMissingObjectIsFoundBeforeAnyWrite(
@@ -189,7 +189,7 @@ class LostClusterTest {
     assertThat(succeed(from(location, node), "restore")).contains("2200 were written");
 
     client.call("FLUSHALL");
-    store.delete(storedFiles().get(0));
+    store.delete(storedFiles().getFirst());
     Program.Result refused = rondo(from(location, node), "restore");
     assertThat(refused.exitCode()).isOne();
     assertThat(refused.output()).containsPattern("the backup is damaged: s3://\\S+ is missing");

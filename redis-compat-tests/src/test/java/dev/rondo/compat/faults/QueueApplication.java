@@ -58,7 +58,7 @@ final class QueueApplication implements AutoCloseable {
   }
 
   private Set<String> jobs(String words) {
-    return jobs.computeIfAbsent(words, first -> ConcurrentHashMap.newKeySet());
+    return jobs.computeIfAbsent(words, _ -> ConcurrentHashMap.newKeySet());
   }
 
   /** The jobs that a queue has accepted. */

@@ -167,7 +167,7 @@ final class RecordedClients extends Workload {
                 Request.of(Command.setIfNotEqual(known, set), "SET", key, value, "IFNE", known);
             default -> Request.of(Command.get(), "GET", key);
           };
-      last = request.words().get(0).equals("SET") ? value : last;
+      last = request.words().getFirst().equals("SET") ? value : last;
       return request;
     }
 

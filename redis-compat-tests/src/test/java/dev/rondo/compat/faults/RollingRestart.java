@@ -31,7 +31,7 @@ final class RollingRestart {
     FailoverCluster.sentinelClients(ROUND, first, TIMEOUT)
         .forEach(client -> applications.add(client.get()));
     applications.add(
-        Application.of("Lettuce with MOVING", "moving", () -> Libraries.lettuceAt(one.get(0))));
+        Application.of("Lettuce with MOVING", "moving", () -> Libraries.lettuceAt(one.getFirst())));
     applications.add(FailoverCluster.nodeClient("node-redis-one", ROUND, one));
     try {
       restartAll(cluster, first, applications);

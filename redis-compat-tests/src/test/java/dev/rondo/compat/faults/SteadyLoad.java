@@ -205,7 +205,7 @@ final class SteadyLoad {
     } else {
       return;
     }
-    var unused =
+    var _ =
         answers(client, "2", "EXISTS", one, two, kept)
             && answers(client, "1", "DEL", one, two)
             && answers(client, "1", "RPUSH", one, value)

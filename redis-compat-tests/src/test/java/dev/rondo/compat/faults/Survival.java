@@ -41,7 +41,7 @@ final class Survival {
   static void of(Kind kind, List<InetSocketAddress> nodes, Runnable fault, Runnable end)
       throws InterruptedException {
     SteadyLoad load = SteadyLoad.on(nodes.subList(0, nodes.size() - 1));
-    load.addReader(nodes.get(0));
+    load.addReader(nodes.getFirst());
     load.awaitMore(WARM_UP_REQUESTS);
     load.keepFor(WARM_UP);
     load.takeLongest();
@@ -60,7 +60,7 @@ final class Survival {
         load.failures().size(),
         load.latencies().report());
     assertThat(load.failures()).isEmpty();
-    long equalMillis = Equality.await(List.of(nodes.get(nodes.size() - 1)), load.acknowledged());
+    long equalMillis = Equality.await(List.of(nodes.getLast()), load.acknowledged());
     if (kind == Kind.KILLED) {
       Equality.repairAfterKill(nodes, load.acknowledged());
     }

@@ -41,7 +41,7 @@ class UncommittedReadTest {
   @Test
   void onlyReadsOfOtherKeysPassACommitThatNeverEnds() throws Exception {
     RondoProcess.requirePackaged();
-    int debugPort = RondoCluster.freePorts(1).get(0);
+    int debugPort = RondoCluster.freePorts(1).getFirst();
     List<String> jvm = new ArrayList<>(RondoProcess.jvmOptions("512m"));
     jvm.add(LoopWatch.jvmOption(debugPort));
     try (RondoProcess node =

@@ -57,7 +57,7 @@ abstract class Workload {
             },
             name);
     thread.setDaemon(true); // a test that fails meanwhile does not wait for it
-    thread.setUncaughtExceptionHandler((same, cause) -> violation("%s failed: %s", name, cause));
+    thread.setUncaughtExceptionHandler((_, cause) -> violation("%s failed: %s", name, cause));
     threads.add(thread);
     thread.start();
   }

@@ -110,7 +110,7 @@ class MigrationDifferentialTest {
     try (RawClient client = rondo.connect()) {
       client.call("CONFIG", "SET", "notify-keyspace-events", random.nextBoolean() ? "KA" : "");
     }
-    RedisProcess target = kind == Kind.REPLICA ? redis.masters().get(0) : redis.entry();
+    RedisProcess target = kind == Kind.REPLICA ? redis.masters().getFirst() : redis.entry();
     try (RandomTraffic traffic = new RandomTraffic(random, List.of(rondo), redis.databases());
         RunningCopy copy = begin("export", RedisDeployment.url(target), rondo)) {
       traffic.sendUntil(copy::isFollowing);

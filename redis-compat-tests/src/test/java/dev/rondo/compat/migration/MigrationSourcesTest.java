@@ -118,7 +118,7 @@ class MigrationSourcesTest {
   @Test
   void replicaIsFollowedInTheDatabaseOfItsStreamUntilItLosesItsMaster() throws Exception {
     try (RedisDeployment redis = deploy(Kind.REPLICA);
-        RawClient master = redis.masters().get(0).connect()) {
+        RawClient master = redis.masters().getFirst().connect()) {
       MigrationTest.run(master, "SELECT 3", "SET before v", "WAIT 1 0");
       try (RunningCopy copy = follow(redis.entry())) {
         MigrationTest.run(master, "SET after v");
@@ -128,7 +128,7 @@ class MigrationSourcesTest {
 
       reset();
       try (RunningCopy copy = follow(redis.entry())) {
-        redis.masters().get(0).kill9();
+        redis.masters().getFirst().kill9();
         assertThat(copy.pressEnter()).isEqualTo(1);
         assertThat(copy.output()).contains("is stale: it is a replica that has lost its master");
       }
@@ -138,8 +138,8 @@ class MigrationSourcesTest {
   @Test
   void formerMasterIsAnErrorAndTheNewOneResumes() throws Exception {
     try (RedisDeployment redis = deploy(Kind.REPLICA)) {
-      run(redis.masters().get(0), "SET loggedOut v", "WAIT 1 0");
-      try (RunningCopy copy = follow(redis.masters().get(0))) {
+      run(redis.masters().getFirst(), "SET loggedOut v", "WAIT 1 0");
+      try (RunningCopy copy = follow(redis.masters().getFirst())) {
         run(redis.entry(), "REPLICAOF NO ONE", "DEL loggedOut", "SET loggedIn v");
         assertThat(copy.pressEnter()).isEqualTo(1);
         assertThat(copy.output())

@@ -94,7 +94,7 @@ final class RandomTraffic implements AutoCloseable {
     for (RedisUnderTest master : masters) {
       RawClient client = RawClient.connect(master.address(), RunningCopy.LIMIT);
       this.masters.add(client);
-      assertThat(client.call("SELECT", "" + databases.get(0)).isError()).isFalse();
+      assertThat(client.call("SELECT", "" + databases.getFirst()).isError()).isFalse();
     }
   }
 

@@ -33,11 +33,11 @@ final class RedisDeployment implements AutoCloseable {
     try {
       masters = kind == Kind.CLUSTER ? startCluster() : List.of(startMaster(random));
       if (kind == Kind.REPLICA || kind == Kind.SENTINEL) {
-        RedisProcess replica = start("--replicaof", "127.0.0.1", "" + masters.get(0).port());
+        RedisProcess replica = start("--replicaof", "127.0.0.1", "" + masters.getFirst().port());
         awaitReply(replica, "INFO replication", "master_link_status:up");
       }
       if (kind == Kind.SENTINEL) {
-        processes.add(RedisProcess.startSentinel(MASTER_NAME, masters.get(0)));
+        processes.add(RedisProcess.startSentinel(MASTER_NAME, masters.getFirst()));
       }
     } catch (IOException | RuntimeException e) {
       close();
@@ -106,7 +106,7 @@ final class RedisDeployment implements AutoCloseable {
 
   /** The server that an import names: the replica, the Sentinel or a master. */
   RedisProcess entry() {
-    return processes.get(processes.size() - 1);
+    return processes.getLast();
   }
 
   static String url(RedisUnderTest server) {

@@ -146,7 +146,7 @@ public interface CachingClient extends AutoCloseable {
 
     @Override
     public @Nullable String get(String key) {
-      return values.computeIfAbsent(key, missing -> Optional.empty()).orElse(null);
+      return values.computeIfAbsent(key, _ -> Optional.empty()).orElse(null);
     }
 
     @Override

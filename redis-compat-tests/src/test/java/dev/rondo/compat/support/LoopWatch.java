@@ -143,7 +143,7 @@ public final class LoopWatch implements AutoCloseable {
           (own.isEmpty() ? stack : own)
               .stream()
                   .limit(SHOWN_CALLERS)
-                  .collect(Collectors.joining("\n    ", "\n" + stack.get(0) + "\n    ", "")));
+                  .collect(Collectors.joining("\n    ", "\n" + stack.getFirst() + "\n    ", "")));
     }
   }
 

@@ -21,7 +21,7 @@ public final class OutageProxy implements AutoCloseable {
 
   public OutageProxy(int targetPort) throws IOException {
     this.targetPort = targetPort;
-    var unused = threads.submit(this::accept);
+    var _ = threads.submit(this::accept);
   }
 
   public int port() {
@@ -49,8 +49,8 @@ public final class OutageProxy implements AutoCloseable {
     while (true) {
       Socket client = listener.accept();
       Socket server = new Socket(InetAddress.getLoopbackAddress(), targetPort);
-      var unusedUpload = threads.submit(() -> forward(client, server, true));
-      var unusedDownload = threads.submit(() -> forward(server, client, false));
+      var _ = threads.submit(() -> forward(client, server, true));
+      var _ = threads.submit(() -> forward(server, client, false));
     }
   }
 

@@ -74,7 +74,7 @@ public final class QuickStart {
             Files.createDirectories(DIRECTORY).resolve("lock"),
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE)) {
-      FileLock unused = lock.lock(); // until the channel is closed
+      FileLock _ = lock.lock(); // until the channel is closed
       if (ARCHIVE.toFile().lastModified() < RondoProcess.libDirectory().toFile().lastModified()) {
         unpackLibrary();
         archive(loadedClasses());

@@ -82,7 +82,7 @@ public final class RawClient implements AutoCloseable {
       List<String> pipeline =
           requests.subList(replies.size(), Math.min(requests.size(), replies.size() + PIPELINE));
       sendRaw(String.join("", pipeline));
-      pipeline.forEach(request -> replies.add(read()));
+      pipeline.forEach(_ -> replies.add(read()));
     }
     return replies;
   }

@@ -60,12 +60,12 @@ public final class RondoCluster implements AutoCloseable {
 
   /** As {@link #start}, with {@link #PATIENCE_MILLIS}. */
   public static RondoCluster startPatient(int nodes, String... options) {
-    return start(nodes, node -> List.of("--cluster-request-timeout", PATIENCE_MILLIS), options);
+    return start(nodes, _ -> List.of("--cluster-request-timeout", PATIENCE_MILLIS), options);
   }
 
   /** As {@link #start}, with the version whose jars are in {@code lib}. */
   public static RondoCluster startFrom(Path lib, int nodes, String... options) {
-    return startFrom(lib, nodes, node -> List.of(), options);
+    return startFrom(lib, nodes, _ -> List.of(), options);
   }
 
   /** As {@link #start}, with further options for each node, which is counted from 0. */
@@ -107,7 +107,7 @@ public final class RondoCluster implements AutoCloseable {
 
   /** The same with the version whose jars are in {@code lib}. */
   public RondoProcess add(Path lib) {
-    RondoProcess node = startNode(lib, freePorts(1).get(0), List.of());
+    RondoProcess node = startNode(lib, freePorts(1).getFirst(), List.of());
     nodes.add(node);
     return node;
   }
@@ -128,7 +128,7 @@ public final class RondoCluster implements AutoCloseable {
   /** The first of {@code count} consecutive ports that are free, as in {@link #freePorts}. */
   public static int freePortRange(int count) {
     while (true) {
-      int first = freePorts(1).get(0);
+      int first = freePorts(1).getFirst();
       if (IntStream.range(first + 1, first + count).allMatch(RondoCluster::reserve)) {
         return first;
       }
@@ -190,7 +190,7 @@ public final class RondoCluster implements AutoCloseable {
       return client.call("CLUSTER", "MEMBERS").children().stream()
           .filter(member -> has(member, "state", "up") && has(member, "status", "live"))
           .count();
-    } catch (UncheckedIOException e) {
+    } catch (UncheckedIOException _) {
       return 0;
     }
   }

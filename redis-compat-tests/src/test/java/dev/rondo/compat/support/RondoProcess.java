@@ -132,7 +132,7 @@ public final class RondoProcess extends ServerProcess {
       return nodes.stream().map(CompletableFuture::join).toList();
     } catch (CompletionException e) {
       for (CompletableFuture<RondoProcess> node : nodes) {
-        var unused = node.thenAccept(RondoProcess::close);
+        var _ = node.thenAccept(RondoProcess::close);
       }
       throw e;
     }
@@ -377,7 +377,7 @@ public final class RondoProcess extends ServerProcess {
         .results()
         .map(MatchResult::group)
         .flatMap(line -> HOST_AND_PORT.matcher(line).results())
-        .reduce((first, last) -> last)
+        .reduce((_, last) -> last)
         .map(match -> Integer.parseInt(match.group(1)));
   }
 

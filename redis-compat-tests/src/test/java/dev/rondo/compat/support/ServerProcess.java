@@ -98,7 +98,7 @@ abstract class ServerProcess implements RedisUnderTest {
           .pollDelay(Duration.ZERO)
           .pollInterval(Duration.ofMillis(50))
           .until(() -> !started.isAlive() || readyPort(outputSince(from)).isPresent());
-    } catch (ConditionTimeoutException e) {
+    } catch (ConditionTimeoutException _) {
       kill9();
       return "not ready within " + START_LIMIT + "\n" + outputSince(from);
     }

@@ -110,7 +110,7 @@ public final class ShowNodeErrors
         if (ERROR.matcher(line).find()) {
           String kind = line.replaceAll("\\d+", "");
           boolean isShown = errors.size() < MAX_ERRORS && !errors.containsKey(kind);
-          current = isShown ? errors.computeIfAbsent(kind, first -> new StringBuilder()) : null;
+          current = isShown ? errors.computeIfAbsent(kind, _ -> new StringBuilder()) : null;
         } else if (line.startsWith("time=")) {
           current = null;
         }

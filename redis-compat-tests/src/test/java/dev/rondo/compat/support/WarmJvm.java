@@ -48,7 +48,7 @@ final class WarmJvm {
    * @param output what the run prints is appended here
    */
   static WarmJvm begin(List<String> java, List<String> arguments, Path output) throws IOException {
-    Deque<WarmJvm> pool = IDLE.computeIfAbsent(java, line -> new ConcurrentLinkedDeque<>());
+    Deque<WarmJvm> pool = IDLE.computeIfAbsent(java, _ -> new ConcurrentLinkedDeque<>());
     WarmJvm idle = pool.poll();
     WarmJvm jvm = idle != null ? idle : new WarmJvm(java, pool);
     jvm.send(output + RepeatedMain.SEPARATOR + String.join(RepeatedMain.SEPARATOR, arguments));

@@ -18,7 +18,7 @@ public interface CommandNames {
    * Accepts every name. For rules that another node has checked: it may know commands that this one
    * does not.
    */
-  CommandNames ANY = name -> Kind.COMMAND;
+  CommandNames ANY = _ -> Kind.COMMAND;
 
   Kind kind(String name);
 }

@@ -43,7 +43,7 @@ record CredentialHistory(Metadata metadata) {
                 passwordsOf(user).stream(),
                 Stream.of(user == null ? fingerprint("deleted", name) : fingerprint(user)))
             .filter(key -> !has(key))
-            .collect(Collectors.toMap(key -> key, key -> now));
+            .collect(Collectors.toMap(key -> key, _ -> now));
     if (!added.isEmpty()) {
       metadata.add(Namespace.CREDENTIAL_HISTORY, added);
     }

@@ -31,7 +31,7 @@ public final class ForeignAccounts {
 
   private static Account read(String text) {
     List<String> words = Rules.words(text);
-    User nothing = User.created(words.get(0), false);
+    User nothing = User.created(words.getFirst(), false);
     try {
       List<String> rules = words.subList(1, words.size());
       return new Account(UserEditor.edit(nothing, rules, CommandNames.ANY, false));

@@ -30,7 +30,7 @@ record Grants(Map<Part, List<String>> parts) {
   }
 
   static Grants of(User user) {
-    Selector own = user.selectors().get(0);
+    Selector own = user.selectors().getFirst();
     return new Grants(
         Map.of(
             Part.FLAGS, words((user.enabled() ? "on " : "") + user.payloadCheck()),

@@ -197,7 +197,7 @@ public final class SharedUsers implements Users.Journal, Sharing {
       if (!item.equals(decoded.get(name))) {
         String rules = item.text();
         User user = rules == null ? null : decode(name, rules);
-        stored.compute(name, (same, before) -> user);
+        stored.compute(name, (_, _) -> user);
         history.add(name, user);
         ignored.remove(name);
       }
@@ -290,7 +290,7 @@ public final class SharedUsers implements Users.Journal, Sharing {
     users.passwordRequired();
     publish(
         Completions.of(
-            sent -> done.run(),
+            _ -> done.run(),
             cause -> {
               UNANSWERED.failure(cause);
               done.run();

@@ -58,7 +58,7 @@ public record User(
 
   /** Whether it may do everything, also what later versions add. */
   boolean mayDoEverything() {
-    return selectors.get(0).allowsEverything();
+    return selectors.getFirst().allowsEverything();
   }
 
   /** Whether clients may log in as this user without a password. */
@@ -87,7 +87,7 @@ public record User(
   /** What it may do, without its passwords. Other nodes receive it with the user's scripts. */
   public String permissions() {
     List<String> parts = new ArrayList<>();
-    parts.add(selectors.get(0).toString());
+    parts.add(selectors.getFirst().toString());
     selectors.stream().skip(1).forEach(selector -> parts.add("(" + selector + ")"));
     return String.join(" ", parts);
   }

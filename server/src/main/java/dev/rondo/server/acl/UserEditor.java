@@ -90,7 +90,7 @@ final class UserEditor {
           case '<' -> removePassword(Passwords.hash(Text.bytes(rule.substring(1))), rule);
           case '!' -> removePassword(hash(rule), rule);
           case '(' -> selectors.add(selector(rule));
-          default -> selectors.set(0, permit(selectors.get(0), rule, rule));
+          default -> selectors.set(0, permit(selectors.getFirst(), rule, rule));
         }
       }
     }

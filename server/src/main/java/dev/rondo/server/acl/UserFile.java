@@ -100,7 +100,7 @@ public final class UserFile {
   private List<String> lines() throws UnusableException {
     try {
       return TextFile.content(Files.readAllBytes(path)).lines().toList();
-    } catch (CharacterCodingException e) {
+    } catch (CharacterCodingException _) {
       throw new UnusableException(
           name() + " is damaged: it begins as UTF-16 or UTF-32 and is neither");
     } catch (IOException e) {

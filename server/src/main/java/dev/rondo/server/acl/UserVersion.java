@@ -107,8 +107,8 @@ public record UserVersion(
         all.stream()
             .filter(version -> all.stream().noneMatch(other -> other.cancels(version)))
             .toList();
-    if (latest.size() == 1 && all.stream().allMatch(latest.get(0)::hasSeen)) {
-      return latest.get(0).rules;
+    if (latest.size() == 1 && all.stream().allMatch(latest.getFirst()::hasSeen)) {
+      return latest.getFirst().rules;
     }
     Function<UserVersion, Grants> grants =
         version ->

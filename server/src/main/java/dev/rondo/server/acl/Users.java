@@ -140,7 +140,7 @@ public final class Users {
    */
   public List<String> configLines() {
     List<User> all = all();
-    boolean isUsual = all.size() == 1 && all.get(0).rules().equals(configuredDefault().rules());
+    boolean isUsual = all.size() == 1 && all.getFirst().rules().equals(configuredDefault().rules());
     return isUsual
         ? List.of()
         : all.stream().map(user -> user.name() + " " + user.rules()).toList();
@@ -161,7 +161,7 @@ public final class Users {
     List<User> users = new ArrayList<>();
     for (String line : lines) {
       List<String> words = Rules.words(line);
-      users.add(made(words.get(0), words.subList(1, words.size()), names));
+      users.add(made(words.getFirst(), words.subList(1, words.size()), names));
     }
     return users;
   }

@@ -6,7 +6,7 @@ import java.util.Locale;
 /** Receives the events that a security review asks for. Thread-safe. */
 public interface AuditLog {
   /** Records nothing. */
-  AuditLog NONE = (kind, event) -> {};
+  AuditLog NONE = (_, _) -> {};
 
   /** The result of an action that has succeeded. */
   String OK = "OK";

@@ -70,7 +70,7 @@ final class ReplyStream implements Completion<List<byte[]>> {
   }
 
   void start() {
-    target.deliverPart(out -> {}, this::next);
+    target.deliverPart(_ -> {}, this::next);
   }
 
   private void next(boolean isConnected) {
@@ -103,7 +103,7 @@ final class ReplyStream implements Completion<List<byte[]>> {
   private void end(boolean isConnected) {
     unpin.run();
     if (isConnected) {
-      call.reply(out -> {});
+      call.reply(_ -> {});
     }
   }
 

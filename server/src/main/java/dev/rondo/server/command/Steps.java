@@ -52,7 +52,7 @@ public final class Steps {
       return call.largeValues().needsOtherNodes() ? result.get() : result.join();
     } catch (CompletionException | ExecutionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw StoreException.closed();
     }

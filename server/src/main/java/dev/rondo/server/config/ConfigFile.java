@@ -77,10 +77,10 @@ record ConfigFile(Path path, List<String> lines) {
           Arrays.stream(InlineArguments.split(ConfigText.bytes(line)))
               .map(word -> text(word, origin))
               .toList();
-    } catch (ProtocolException e) {
+    } catch (ProtocolException _) {
       throw ConfigException.malformed("unbalanced quotes in " + origin);
     }
-    return Optional.of(new Assignment(words.get(0), words.subList(1, words.size()), origin));
+    return Optional.of(new Assignment(words.getFirst(), words.subList(1, words.size()), origin));
   }
 
   private static String text(byte[] word, String origin) {

@@ -40,7 +40,7 @@ final class ConfigText {
   static @Nullable String text(byte[] bytes) {
     try {
       return decode(bytes, UTF_8);
-    } catch (CharacterCodingException e) {
+    } catch (CharacterCodingException _) {
       return null;
     }
   }

@@ -28,8 +28,8 @@ final class ConsistencyRules extends SubjectRules<ConsistencyRule> {
       if (own.isEmpty()) {
         return null;
       }
-      boolean isOn = own.get(0).equalsIgnoreCase(word(true));
-      if (own.size() > 1 || !own.get(0).equalsIgnoreCase(word(isOn))) {
+      boolean isOn = own.getFirst().equalsIgnoreCase(word(true));
+      if (own.size() > 1 || !own.getFirst().equalsIgnoreCase(word(isOn))) {
         throw new InvalidSettingException(
             "'%s' takes either %s or %s".formatted(about, word(true), word(false)));
       }
@@ -84,7 +84,7 @@ final class ConsistencyRules extends SubjectRules<ConsistencyRule> {
     Level level;
     try {
       level = Level.parse(word.substring(read ? READ.length() : WRITE.length()));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       throw new InvalidSettingException("'%s' names no consistency level".formatted(word));
     }
     if ((read ? choice.read() : choice.write()) != null) {

@@ -34,8 +34,8 @@ record Flags(@Nullable Path file, List<Assignment> assignments) {
     Path file = null;
     List<Assignment> assignments = new ArrayList<>();
     int at = 0;
-    if (!arguments.isEmpty() && !arguments.get(0).startsWith(PREFIX)) {
-      file = Path.of(arguments.get(0));
+    if (!arguments.isEmpty() && !arguments.getFirst().startsWith(PREFIX)) {
+      file = Path.of(arguments.getFirst());
       at = 1;
     }
     while (at < arguments.size()) {
@@ -65,9 +65,9 @@ record Flags(@Nullable Path file, List<Assignment> assignments) {
   }
 
   private static Path onlyFile(List<String> words) {
-    if (words.size() != 1 || words.get(0).isEmpty()) {
+    if (words.size() != 1 || words.getFirst().isEmpty()) {
       throw ConfigException.malformed("--config takes one file");
     }
-    return Path.of(words.get(0));
+    return Path.of(words.getFirst());
   }
 }

@@ -53,17 +53,17 @@ final class Includes {
       }
       if (assignment.name().equalsIgnoreCase(StorageSettings.DIR.name())
           && assignment.words().size() == 1) {
-        directory = path(assignment.words().get(0), assignment.origin());
+        directory = path(assignment.words().getFirst(), assignment.origin());
       }
       result.add(assignment);
     }
   }
 
   private void include(Assignment assignment) {
-    if (assignment.words().size() != 1 || assignment.words().get(0).isEmpty()) {
+    if (assignment.words().size() != 1 || assignment.words().getFirst().isEmpty()) {
       throw ConfigException.malformed("include takes one file (" + assignment.origin() + ")");
     }
-    String pattern = assignment.words().get(0);
+    String pattern = assignment.words().getFirst();
     for (Path path : files(pattern, assignment.origin())) {
       if (open.contains(path) || open.size() == MAX_DEPTH) {
         throw ConfigException.malformed(

@@ -59,7 +59,7 @@ public record KeyspaceEvents(Set<EventClass> classes) {
             throw new InvalidSettingException("wrong number of arguments");
           }
           Set<EventClass> classes = EnumSet.noneOf(EventClass.class);
-          String letters = words.get(0);
+          String letters = words.getFirst();
           for (int i = 0; i < letters.length(); i++) {
             classes.addAll(classesOf(letters.charAt(i)));
           }

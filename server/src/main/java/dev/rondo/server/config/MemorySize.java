@@ -38,7 +38,7 @@ public final class MemorySize {
     }
     try {
       return Math.multiplyExact(Long.parseLong(text.substring(0, digits)), unit);
-    } catch (ArithmeticException | NumberFormatException e) {
+    } catch (ArithmeticException | NumberFormatException _) {
       throw new InvalidSettingException("argument must be a memory value");
     }
   }

@@ -124,7 +124,7 @@ public record OutputBufferLimits(Map<ClientClass, Limit> byClass) {
       if (seconds >= 0) {
         return new Limit(MemorySize.parse(words.get(0)), MemorySize.parse(words.get(1)), seconds);
       }
-    } catch (InvalidSettingException | NumberFormatException e) {
+    } catch (InvalidSettingException | NumberFormatException _) {
       throw badLimit();
     }
     throw badLimit();

@@ -66,7 +66,7 @@ public record Percentiles(List<Double> values) {
     double value;
     try {
       value = Double.parseDouble(word);
-    } catch (NumberFormatException e) {
+    } catch (NumberFormatException _) {
       throw new InvalidSettingException("Invalid latency-tracking-info-percentiles parameters");
     }
     // negated, so that it refuses NaN too

@@ -81,7 +81,7 @@ public record SavePoints(List<Point> points) {
       if (value >= min) {
         return value;
       }
-    } catch (NumberFormatException e) {
+    } catch (NumberFormatException _) {
       throw new InvalidSettingException("Invalid save parameters");
     }
     throw new InvalidSettingException("Invalid save parameters");

@@ -43,7 +43,7 @@ final class SeedList implements ValueType<List<NodeAddress>> {
             "port " + client.port() + " needs its bus port: host:port@busport");
       }
       return new NodeAddress(client.host(), client.port() + ClusterSettings.BUS_OFFSET);
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       throw new InvalidSettingException("argument must be host:port or host:port@busport");
     }
   }

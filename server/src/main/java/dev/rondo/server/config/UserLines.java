@@ -17,7 +17,7 @@ final class UserLines implements ValueType<List<String>> {
     if (words.isEmpty() || words.equals(List.of(""))) {
       return List.of();
     }
-    String name = words.get(0) + " ";
+    String name = words.getFirst() + " ";
     if (previous.stream().anyMatch(line -> (line + " ").startsWith(name))) {
       throw new InvalidSettingException("there are two lines for the same user");
     }

@@ -31,7 +31,7 @@ final class ValueTypes {
       if (words.size() != 1) {
         throw new InvalidSettingException("wrong number of arguments");
       }
-      return parser.parse(words.get(0));
+      return parser.parse(words.getFirst());
     }
 
     @Override
@@ -217,7 +217,7 @@ final class ValueTypes {
         word -> {
           try {
             return Level.parse(word);
-          } catch (IllegalArgumentException e) {
+          } catch (IllegalArgumentException _) {
             throw new InvalidSettingException("argument must be a consistency level");
           }
         },
@@ -267,7 +267,7 @@ final class ValueTypes {
         throw new NumberFormatException(word);
       }
       return inRange(Long.parseLong(word), min, max);
-    } catch (NumberFormatException e) {
+    } catch (NumberFormatException _) {
       throw new InvalidSettingException("argument couldn't be parsed into an integer");
     }
   }
@@ -304,7 +304,7 @@ final class ValueTypes {
     }
     try {
       return String.valueOf(inRange(MemorySize.parse(word), 0, Long.MAX_VALUE));
-    } catch (InvalidSettingException e) {
+    } catch (InvalidSettingException _) {
       throw new InvalidSettingException("argument must be a memory or percent value");
     }
   }

@@ -72,7 +72,7 @@ public final class JsonReader {
     } else if (value instanceof JsonArray items) {
       items.forEach(item -> requirePlain(item, depth + 1));
     } else if (value.getAsJsonPrimitive().isNumber()) {
-      var unused = Long.parseLong(value.getAsString());
+      var _ = Long.parseLong(value.getAsString());
     }
   }
 

@@ -4,7 +4,7 @@ package dev.rondo.server.metadata;
 @FunctionalInterface
 public interface Exchange {
   /** There are no other nodes. */
-  Exchange ALONE = (items, done) -> done.run();
+  Exchange ALONE = (_, done) -> done.run();
 
   /**
    * Sends items to all other live nodes.

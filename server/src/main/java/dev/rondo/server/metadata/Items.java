@@ -50,9 +50,9 @@ public final class Items {
       switch (namespace) {
         case USERS, FUNCTIONS -> {
           items.values().removeIf(item -> item.text() == null);
-          items.replaceAll((key, item) -> Item.of(stamp, item.text()));
+          items.replaceAll((_, item) -> Item.of(stamp, item.text()));
         }
-        case SETTINGS -> items.replaceAll((key, item) -> Item.of(stamp, null));
+        case SETTINGS -> items.replaceAll((_, _) -> Item.of(stamp, null));
         case STATES, TRANSIENT_SETTINGS, USER_VERSIONS -> items.clear();
         case NAMES, EVENTS, COMMANDS, CREDENTIAL_HISTORY, CONFIGURED_USERS -> {} // only records
       }

@@ -181,7 +181,7 @@ public final class Metadata {
       synchronized (this) {
         Map<String, Item> kept = new HashMap<>(hadRing ? Map.of() : items(Namespace.USERS));
         usersAtStart.forEach(kept::remove);
-        kept.replaceAll((name, item) -> Item.of(item.stamp(), item.text())); // without versions
+        kept.replaceAll((_, item) -> Item.of(item.stamp(), item.text())); // without versions
         items =
             items
                 .yielding(new Stamp(Long.MIN_VALUE / 2 - epoch, node))

@@ -123,7 +123,7 @@ final class ClientPorts {
     if (!ClusterSettings.isCluster(config)) {
       throw ConfigException.unusable(ClusterSettings.DIRECT_PORT, "it needs a cluster");
     }
-    var unused = listen(port, encryption, true);
+    var _ = listen(port, encryption, true);
   }
 
   /** To be called ten times a second. */

@@ -61,8 +61,7 @@ record Clients(
             System::nanoTime,
             alone ? 0 : LATE_NANOS);
     config.onChange(
-        NetworkSettings.TRACKING_TABLE_MAX_KEYS,
-        most -> base.background().execute(tracked::makeRoom));
+        NetworkSettings.TRACKING_TABLE_MAX_KEYS, _ -> base.background().execute(tracked::makeRoom));
     Housekeeping housekeeping =
         new Housekeeping(
             pause::tick, () -> sessions.disconnectIdle(config.get(NetworkSettings.TIMEOUT), clock));

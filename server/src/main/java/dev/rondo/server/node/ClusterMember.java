@@ -259,7 +259,7 @@ final class ClusterMember implements OtherNodes {
 
   @Override
   public void whenRefused(Consumer<String> listener) {
-    var unused =
+    var _ =
         node.twin()
             .thenAccept(address ->
                 listener.accept(
@@ -476,7 +476,7 @@ final class ClusterMember implements OtherNodes {
     node.start();
     MemberStart steps = new MemberStart(scheduler);
     steps.beginExpiry(clock, base.store());
-    var unused = scheduler.schedule(TICK_MILLIS, this::tick);
+    var _ = scheduler.schedule(TICK_MILLIS, this::tick);
     steps.favourRequestsIfCold(node, clusterView, base.background());
     steps.favourRequestsInRingChanges(node, base.background());
     exchange.start();
@@ -535,7 +535,7 @@ final class ClusterMember implements OtherNodes {
   }
 
   private void tick() {
-    var unused = scheduler.schedule(TICK_MILLIS, this::tick);
+    var _ = scheduler.schedule(TICK_MILLIS, this::tick);
     expiries.tick(notifications);
     settings.tick();
     confirmUsers();

@@ -29,7 +29,7 @@ final class ConsistencyConfig {
     this.config = config;
     this.replicas = replicas;
     this.now = make();
-    PARTS.forEach(part -> config.onChange(part, value -> now = make()));
+    PARTS.forEach(part -> config.onChange(part, _ -> now = make()));
   }
 
   private ConsistencyPolicy make() {

@@ -28,7 +28,7 @@ final class Housekeeping implements AutoCloseable {
   void start(Runnable... tasks) {
     List<Runnable> all = new ArrayList<>(firstTasks);
     all.addAll(List.of(tasks));
-    var unused =
+    var _ =
         thread.scheduleAtFixedRate(
             () -> all.forEach(Housekeeping::runSafely),
             PERIOD_MILLIS,
@@ -38,7 +38,7 @@ final class Housekeeping implements AutoCloseable {
 
   /** Runs a task once, later; it must be short. */
   void after(long millis, Runnable task) {
-    var unused = thread.schedule(() -> runSafely(task), millis, TimeUnit.MILLISECONDS);
+    var _ = thread.schedule(() -> runSafely(task), millis, TimeUnit.MILLISECONDS);
   }
 
   static void runSafely(Runnable task) {

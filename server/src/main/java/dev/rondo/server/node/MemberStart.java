@@ -45,12 +45,12 @@ record MemberStart(Scheduler scheduler) {
         CLIENT_POLL_MILLIS,
         waitedMillis,
         waited -> waited >= MAX_START_MILLIS || servesAllKeys.getAsBoolean(),
-        waited -> pause.awaitStart(false));
+        _ -> pause.awaitStart(false));
   }
 
   /** Expired keys are deleted as soon as the nodes agree on the time. */
   void beginExpiry(ClusterClock clock, DiskStore store) {
-    poll(BACKGROUND_POLL_MILLIS, 0, waited -> clock.isAgreed(), waited -> store.pauseExpiry(false));
+    poll(BACKGROUND_POLL_MILLIS, 0, _ -> clock.isAgreed(), _ -> store.pauseExpiry(false));
   }
 
   /** While warm peers carry the load, this node can afford to compile in its spare time. */
@@ -58,9 +58,8 @@ record MemberStart(Scheduler scheduler) {
     poll(
         BACKGROUND_POLL_MILLIS,
         0,
-        waited ->
-            view.isCold() || node.members().self().share().phase() != LeaseShare.Phase.WARMING_UP,
-        waited -> {
+        _ -> view.isCold() || node.members().self().share().phase() != LeaseShare.Phase.WARMING_UP,
+        _ -> {
           if (view.isCold()) {
             background.execute(WarmUpThreads::lowerPriority);
           }
@@ -86,7 +85,7 @@ record MemberStart(Scheduler scheduler) {
     if (isDue.test(waitedMillis)) {
       step.accept(waitedMillis);
     } else {
-      var unused =
+      var _ =
           scheduler.schedule(
               periodMillis, () -> poll(periodMillis, waitedMillis + periodMillis, isDue, step));
     }

@@ -67,7 +67,7 @@ final class NodeAutopilot {
     }
     if (pods != null) {
       Pods set = pods;
-      every(API_PROBE_MILLIS, layout -> doctor.pod().probe(set));
+      every(API_PROBE_MILLIS, _ -> doctor.pod().probe(set));
       tick =
           tick.andThen(
               new MissingPods(pods, config.get(ClusterSettings.REPLICAS), this::report)::tick);
@@ -80,7 +80,7 @@ final class NodeAutopilot {
   }
 
   private void every(int millis, Consumer<Layout> task) {
-    var unused =
+    var _ =
         thread.scheduleWithFixedDelay(
             () -> Housekeeping.runSafely(() -> task.accept(doctor.doctor().layout())),
             0,

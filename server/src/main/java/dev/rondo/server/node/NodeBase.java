@@ -61,7 +61,7 @@ record NodeBase(
         MemoryPlan.of(config, ProcessProbe.machineBytes())
             .withinHeap(Runtime.getRuntime().maxMemory());
     // validates the limits before anything is opened
-    var unused = MaxMemoryConfig.limits(config);
+    var _ = MaxMemoryConfig.limits(config);
     if (memory.nodeBytes() > ProcessProbe.machineBytes()) {
       LOG.warn(
           "node-memory is {} MB, more than the machine or container has: the system may kill the node",
@@ -117,7 +117,7 @@ record NodeBase(
                 config.get(MonitoringSettings.AUDIT_LOG_KEEP),
                 clock,
                 (task, millis) -> {
-                  var unused = thread.schedule(task, millis, TimeUnit.MILLISECONDS);
+                  var _ = thread.schedule(task, millis, TimeUnit.MILLISECONDS);
                 }),
             AuditFiles::close);
     resources.add(thread, Threads::await);

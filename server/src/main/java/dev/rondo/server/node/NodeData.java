@@ -46,7 +46,7 @@ record NodeData(
     // in a cluster, deleted and expired keys stay as tombstones until all replicas have these
     boolean alone = !ClusterSettings.isCluster(config);
     ExpiredKeys expired = new ExpiredKeys();
-    ExpiryRules extras = new ExpiryRules((key, entry) -> alone, expired);
+    ExpiryRules extras = new ExpiryRules((_, _) -> alone, expired);
     DiskStore store =
         resources.add(
             DiskStore.open(
@@ -90,8 +90,8 @@ record NodeData(
           }
         };
     apply.run();
-    config.onChange(StorageSettings.COMPRESSION, isEnabled -> apply.run());
-    config.onChange(StorageSettings.COMPRESSION_DICTIONARY_LIFETIME, seconds -> apply.run());
+    config.onChange(StorageSettings.COMPRESSION, _ -> apply.run());
+    config.onChange(StorageSettings.COMPRESSION_DICTIONARY_LIFETIME, _ -> apply.run());
   }
 
   private static OnLoss onLoss(Config config) {

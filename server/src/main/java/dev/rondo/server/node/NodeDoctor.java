@@ -137,7 +137,7 @@ final class NodeDoctor {
 
   /** Asks all nodes; returns at once. */
   CompletableFuture<Verdict> verdict() {
-    return doctor.refresh().thenApplyAsync(asked -> Verdict.of(doctor.survey()), thread);
+    return doctor.refresh().thenApplyAsync(_ -> Verdict.of(doctor.survey()), thread);
   }
 
   /** Asks all nodes, and waits. The first round may share questions that were open before. */

@@ -221,8 +221,8 @@ record NodeParts(
     AtomicInteger wanted = new AtomicInteger();
     Runnable update = () -> wanted.set(StorageSettings.minReplicas(config));
     update.run();
-    config.onChange(StorageSettings.MIN_REPLICAS_TO_WRITE, value -> update.run());
-    config.onChange(StorageSettings.MIN_REPLICAS_MAX_LAG, value -> update.run());
+    config.onChange(StorageSettings.MIN_REPLICAS_TO_WRITE, _ -> update.run());
+    config.onChange(StorageSettings.MIN_REPLICAS_MAX_LAG, _ -> update.run());
     return wanted;
   }
 }

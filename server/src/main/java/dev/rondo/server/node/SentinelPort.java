@@ -94,7 +94,7 @@ final class SentinelPort implements SentinelAvailability.Ports {
 
   private synchronized void tick() {
     if (!isStopped) {
-      var unused = timer.schedule(SentinelAvailability.TICK_MILLIS, this::tick);
+      var _ = timer.schedule(SentinelAvailability.TICK_MILLIS, this::tick);
       availability.tick();
     }
   }

@@ -39,7 +39,7 @@ public final class Threads {
       if (!thread.awaitTermination(1, TimeUnit.MINUTES)) {
         LOG.error("a thread still uses the store");
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -40,7 +40,7 @@ public final class Batches {
       new Batching() {
         @Override
         public int length(List<CheckedCommand> queue, long nanosEach) {
-          return countAlike(queue, any -> true);
+          return countAlike(queue, _ -> true);
         }
 
         @Override
@@ -86,7 +86,7 @@ public final class Batches {
 
   /** See {@link Batching#length}. */
   int length(List<CheckedCommand> queue, long nanosEach) {
-    CheckedCommand first = queue.get(0);
+    CheckedCommand first = queue.getFirst();
     List<Command> commands = first.commands();
     Consistency levels = first.consistency();
     Traits traits = Traits.of(levels, commands);
@@ -107,7 +107,7 @@ public final class Batches {
         return length;
       }
     }
-    int slot = commands.get(0).keys(first.session().database()).get(0).slot();
+    int slot = commands.getFirst().keys(first.session().database()).getFirst().slot();
     return countAlike(queue, isUsual.and(key -> key.slot() == slot));
   }
 
@@ -121,7 +121,8 @@ public final class Batches {
       Traits traits = Traits.of(next.consistency(), commands);
       // CLIENT PAUSE WRITE lets a script with the flag no-writes pass
       boolean fits =
-          common == null || (common.equals(traits) && next.mayWrite() == queue.get(0).mayWrite());
+          common == null
+              || (common.equals(traits) && next.mayWrite() == queue.getFirst().mayWrite());
       common = traits;
       for (Command command : commands) {
         bytes += command.sizeBytes();

@@ -109,7 +109,7 @@ public final class ClusterRouting implements CommandRouting, Batching {
   @Override
   public void run(List<CheckedCommand> members, IntConsumer requeue) {
     if (members.size() == 1) {
-      startAfterEffects(callOf(members.get(0)), members.get(0).target());
+      startAfterEffects(callOf(members.getFirst()), members.getFirst().target());
     } else {
       RoutedBatch batch = new RoutedBatch(members, peers.state().has(Feature.DIVISIBLE_BATCHES));
       startAfterEffects(batch, batch.target(requeue));

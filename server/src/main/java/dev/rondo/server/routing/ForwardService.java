@@ -181,7 +181,7 @@ public final class ForwardService implements ForwardHandler {
         .on(NoLoop.class, this::noLoop)
         .on(ForwardRequest.ByHash.class, this::byHash)
         .on(LongRead.class, this::longRead)
-        .on(NextPart.class, (at, next, done) -> longReplies.next(next.number(), done))
+        .on(NextPart.class, (_, next, done) -> longReplies.next(next.number(), done))
         .complete();
   }
 
@@ -282,7 +282,7 @@ public final class ForwardService implements ForwardHandler {
     if (keys.size() != 1) {
       return false;
     }
-    int slot = keys.get(0).slot();
+    int slot = keys.getFirst().slot();
     List<NodeId> replicas = state.replicas(slot);
     return !state.accepts(state.self(), slot)
         && state.isAnsweredByLeaseholder(caller.consistency().read(), replicas)

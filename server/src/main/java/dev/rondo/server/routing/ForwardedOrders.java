@@ -20,7 +20,7 @@ final class ForwardedOrders {
     WriteOrder.Turn[] turn = new WriteOrder.Turn[1];
     byClient.compute(
         client,
-        (same, known) -> {
+        (_, known) -> {
           WriteOrder order = known == null ? new WriteOrder(() -> forget(client)) : known;
           turn[0] = order.next();
           return order;
@@ -29,6 +29,6 @@ final class ForwardedOrders {
   }
 
   private void forget(String client) {
-    byClient.computeIfPresent(client, (same, order) -> order.isIdle() ? null : order);
+    byClient.computeIfPresent(client, (_, order) -> order.isIdle() ? null : order);
   }
 }

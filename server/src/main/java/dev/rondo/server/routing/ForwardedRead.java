@@ -104,7 +104,7 @@ final class ForwardedRead implements Completion<byte[]> {
       }
     } else if (!(cause instanceof TooLongException)
         || stream == null
-        || router.isReplica(call.keys().get(0).slot())) {
+        || router.isReplica(call.keys().getFirst().slot())) {
       otherwise.run();
     } else if (takeAnswer()) {
       new LongForwardedRead(call, stream, peers.forwarder(), node).start();

@@ -62,7 +62,7 @@ public record NoLoopForwarder(Forwarder forwarder, Session session, List<Key> ke
           byte[] reply;
           try {
             reply = decode(answer, changes);
-          } catch (MalformedMessageException e) {
+          } catch (MalformedMessageException _) {
             failed.accept(ClusterException.timeout("the reply of another node cannot be decoded"));
             return;
           }

@@ -87,8 +87,7 @@ public final class RemoteKeys {
         new ForwardRequest.Await(waitTarget, seen, awaitMillis),
         ForwardReplyCodec::decodeNumber,
         Completions.of(
-            something -> answered(waitTarget, something),
-            cause -> askAfter(PAUSE_MILLIS, waitTarget)));
+            something -> answered(waitTarget, something), _ -> askAfter(PAUSE_MILLIS, waitTarget)));
   }
 
   private void answered(WaitTarget waitTarget, long something) {

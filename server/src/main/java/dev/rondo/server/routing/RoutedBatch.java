@@ -52,10 +52,10 @@ final class RoutedBatch extends RoutedCall {
    */
   RoutedBatch(List<CheckedCommand> members, boolean isForwardedDivisibly) {
     super(
-        members.get(0).dispatcher(),
-        members.get(0).command(),
-        members.get(0).session(),
-        members.get(0).consistency());
+        members.getFirst().dispatcher(),
+        members.getFirst().command(),
+        members.getFirst().session(),
+        members.getFirst().consistency());
     this.members = members;
     this.isForwardedDivisibly = isForwardedDivisibly;
     this.transaction =
@@ -156,7 +156,7 @@ final class RoutedBatch extends RoutedCall {
     return new ReplyTarget() {
       @Override
       public boolean isOverdue() {
-        return members.get(0).target().isOverdue();
+        return members.getFirst().target().isOverdue();
       }
 
       @Override

@@ -179,7 +179,7 @@ sealed class RoutedCall permits RoutedBatch, RoutedTransaction {
               ForwardedErrors.isError(encoded) ? List.of() : peers.state().liveOthers(),
               (node, done) ->
                   peers.sendUntilDeadline(node, request(), Peers.NOTHING, () -> true, done),
-              answers -> deliver(encoded, out -> out.encoded(encoded), target));
+              _ -> deliver(encoded, out -> out.encoded(encoded), target));
         });
   }
 

@@ -82,7 +82,7 @@ final class Router {
     if (slot < 0) {
       if (slot == SEVERAL_SLOTS
           && (isRegional(consistency.read())
-              || state.readCoordinator(keys.get(0).slot(), consistency.read()) == null)) {
+              || state.readCoordinator(keys.getFirst().slot(), consistency.read()) == null)) {
         uses.bypassed(call);
       }
       return Route.HERE;
@@ -122,7 +122,7 @@ final class Router {
     return call.command.spec().is(CommandFlag.MOVES)
             || call.mayHaveRun
             || isCheaperElsewhere(call, keys, level)
-        ? toCoordinator(keys.get(0).slot(), level)
+        ? toCoordinator(keys.getFirst().slot(), level)
         : Route.HERE;
   }
 
@@ -173,7 +173,7 @@ final class Router {
       return null;
     }
     return readsCollection(read.command.spec()) && !isReplica(slot)
-        ? new Route.Read(others.get(0))
+        ? new Route.Read(others.getFirst())
         : Route.HERE;
   }
 
@@ -240,7 +240,7 @@ final class Router {
 
   /** Where a batch runs: as a transaction, except that any node reads the keys of several slots. */
   Route route(RoutedBatch batch) {
-    int slot = batch.writes() ? batch.keys().get(0).slot() : slotOf(batch.keys());
+    int slot = batch.writes() ? batch.keys().getFirst().slot() : slotOf(batch.keys());
     return slot == SEVERAL_SLOTS ? Route.HERE : toCoordinator(slot, batch.consistency.write());
   }
 

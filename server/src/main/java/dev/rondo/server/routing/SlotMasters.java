@@ -65,7 +65,7 @@ public final class SlotMasters {
 
   public SlotMasters(ClusterState state) {
     this.state = state;
-    Arrays.setAll(ownAtTick, i -> new BitSet());
+    Arrays.setAll(ownAtTick, _ -> new BitSet());
   }
 
   /** Notes that this node has begun to stop. */

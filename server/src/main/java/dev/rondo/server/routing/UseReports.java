@@ -76,12 +76,12 @@ final class UseReports {
     for (Key key : take()) {
       NodeId leaseholder = state.writeCoordinator(key.slot());
       if (leaseholder != null && !leaseholder.equals(state.self())) {
-        byNode.computeIfAbsent(leaseholder, first -> new ArrayList<>()).add(key);
+        byNode.computeIfAbsent(leaseholder, _ -> new ArrayList<>()).add(key);
       }
     }
     byNode.forEach((node, used) -> {
       if (awaited.add(node)) {
-        peers.tell(List.of(node), new ForwardRequest.Used(used), missed -> awaited.remove(node));
+        peers.tell(List.of(node), new ForwardRequest.Used(used), _ -> awaited.remove(node));
       }
     });
   }

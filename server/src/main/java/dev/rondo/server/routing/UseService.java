@@ -41,7 +41,7 @@ record UseService(Store store, DataLimit limit, RequestChecks checks) {
                 store.read(
                     uncached.remove(),
                     false,
-                    Completions.<@Nullable Entry>then(done, cached -> loop.next()));
+                    Completions.<@Nullable Entry>then(done, _ -> loop.next()));
               }
             })
         .next();

@@ -42,7 +42,7 @@ public final class Monitors {
 
   /** Shows a command to all monitors. */
   public void feed(Session sender, byte[][] arguments) {
-    feed(sender, arguments, (task, bytes) -> task.run());
+    feed(sender, arguments, (task, _) -> task.run());
   }
 
   /**

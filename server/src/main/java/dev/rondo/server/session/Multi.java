@@ -26,7 +26,7 @@ public final class Multi {
   public void transaction(@Nullable TransactionState state) {
     TransactionState before = transaction;
     if (before != null) {
-      boolean unused = connection.holdQueued(-before.heldBytes());
+      boolean _ = connection.holdQueued(-before.heldBytes());
     }
     transaction = state;
     transactionChanged();

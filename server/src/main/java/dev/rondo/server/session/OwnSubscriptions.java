@@ -19,7 +19,7 @@ public final class OwnSubscriptions {
 
   /** Adds a name; false when it exists already. */
   boolean add(SubscriptionKind kind, String name) {
-    boolean added = names.computeIfAbsent(kind, key -> new LinkedHashSet<>()).add(name);
+    boolean added = names.computeIfAbsent(kind, _ -> new LinkedHashSet<>()).add(name);
     count(kind);
     return added;
   }

@@ -38,7 +38,7 @@ public final class Subscriptions {
     }
   }
 
-  private volatile IntPredicate isOwnSlot = slot -> true;
+  private volatile IntPredicate isOwnSlot = _ -> true;
 
   public Subscriptions() {
     for (SubscriptionKind kind : SubscriptionKind.values()) {
@@ -62,7 +62,7 @@ public final class Subscriptions {
       of(kind)
           .compute(
               name,
-              (key, old) -> {
+              (_, old) -> {
                 Subscribers subscribers = old == null ? Subscribers.of(kind, name) : old;
                 subscribers.sessions().add(session);
                 return subscribers;
@@ -76,7 +76,7 @@ public final class Subscriptions {
       of(kind)
           .computeIfPresent(
               name,
-              (key, subscribers) -> {
+              (_, subscribers) -> {
                 subscribers.sessions().remove(session);
                 return subscribers.sessions().isEmpty() ? null : subscribers;
               });
@@ -131,7 +131,7 @@ public final class Subscriptions {
       byte[] channel,
       byte[] message,
       @Nullable ClientConnection unanswered) {
-    return publish(kind, channel, message, unanswered, any -> true);
+    return publish(kind, channel, message, unanswered, _ -> true);
   }
 
   /**

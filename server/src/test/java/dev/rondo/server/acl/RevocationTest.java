@@ -61,7 +61,7 @@ final class RevocationTest {
         return Set.of();
       }
       User user = account.user();
-      Selector own = user.selectors().get(0);
+      Selector own = user.selectors().getFirst();
       return Stream.of(
               Stream.of("u"),
               user.flags().stream().filter(Set.of("on", "nopass")::contains),
@@ -184,7 +184,7 @@ final class RevocationTest {
       Random random = new Random(seed);
       List<Node> nodes =
           IntStream.range(1, 5).mapToObj(i -> new Node(i, random.nextInt(9000))).toList();
-      List<Set<Integer>> known = nodes.stream().<Set<Integer>>map(node -> new HashSet<>()).toList();
+      List<Set<Integer>> known = nodes.stream().<Set<Integer>>map(_ -> new HashSet<>()).toList();
       List<Ran> history = new ArrayList<>();
       for (int step = 0; step < 40; step++) {
         int at = random.nextInt(nodes.size());
@@ -202,8 +202,8 @@ final class RevocationTest {
             .as("seed %d", seed)
             .noneMatch(right -> isRevoked(right, known.get(at), history));
       }
-      nodes.forEach(nodes.get(0)::pull);
-      assertThat(nodes.stream().map(node -> node.pull(nodes.get(0)).rights()).distinct())
+      nodes.forEach(nodes.getFirst()::pull);
+      assertThat(nodes.stream().map(node -> node.pull(nodes.getFirst()).rights()).distinct())
           .as("seed %d", seed)
           .hasSize(1);
     }

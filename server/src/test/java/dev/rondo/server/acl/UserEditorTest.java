@@ -121,7 +121,7 @@ final class UserEditorTest {
   @Test
   void theLastRuleThatConcernsACommandDecides() throws RuleException {
     User user = edited("+@read", "-get", "+config", "-config|set", "+select|0");
-    CommandRules rules = user.selectors().get(0).commands();
+    CommandRules rules = user.selectors().getFirst().commands();
 
     assertThat(rules.allow("exists", () -> Set.of("read", "fast"), new byte[0])).isTrue();
     assertThat(rules.allow("get", () -> Set.of("read", "fast"), new byte[0])).isFalse();

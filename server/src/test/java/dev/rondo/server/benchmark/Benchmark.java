@@ -110,7 +110,7 @@ abstract class Benchmark implements Callable<Integer> {
         !pages.isEmpty(),
         "the manual lacks <!-- %s: begin --> and <!-- %s: end -->".formatted(section, section));
     require(pages.size() == 1, "several pages have the markers of " + section + ": " + pages);
-    return pages.get(0);
+    return pages.getFirst();
   }
 
   static Matcher tablesIn(String page, String name) {

@@ -66,7 +66,7 @@ final class CollectionsBenchmark extends Benchmark {
       progress(name + "\n" + lines);
       for (String line : lines.lines().toList()) {
         List<String> cells = List.of(line.split("\\|", -1));
-        rows.computeIfAbsent(cells.get(0), row -> new HashMap<>())
+        rows.computeIfAbsent(cells.get(0), _ -> new HashMap<>())
             .put(name, cells.get(2).replace(" us", " µs"));
       }
     }
@@ -81,10 +81,12 @@ final class CollectionsBenchmark extends Benchmark {
     fill(cluster, "RPUSH", 10_000);
     long most = 0;
     for (ServerAddress node : cluster.entries()) {
-      long before = busBytes(testbed, cluster.processes().get(0).port() + 10_000);
+      long before = busBytes(testbed, cluster.processes().getFirst().port() + 10_000);
       testbed.run(
           "redis-benchmark", "-p", node.port(), "-n", PUSHES, listed("-c 1 RPUSH RPUSH10000 x"));
-      most = Math.max(most, busBytes(testbed, cluster.processes().get(0).port() + 10_000) - before);
+      most =
+          Math.max(
+              most, busBytes(testbed, cluster.processes().getFirst().port() + 10_000) - before);
     }
     return most / PUSHES;
   }
@@ -136,7 +138,7 @@ final class CollectionsBenchmark extends Benchmark {
 
   /** The elements come in no order, because 7,919 divides no power of ten. */
   private static void fill(Servers node, String command, int size) throws Exception {
-    try (RedisConnection connection = RedisConnection.open(node.entries().get(0))) {
+    try (RedisConnection connection = RedisConnection.open(node.entries().getFirst())) {
       for (int from = 0; from < size; from += AT_ONCE) {
         List<Object> parts = new ArrayList<>();
         for (int i = from; i < Math.min(size, from + AT_ONCE); i++) {

@@ -42,7 +42,7 @@ final class CollectorBenchmark extends Benchmark {
       print(table);
     }
     if (seconds > 0) {
-      int sessions = stores.get(stores.size() - 1);
+      int sessions = stores.getLast();
       List<double[]> lines = measure(testbed, sessions, "seconds", seconds);
       Table table =
           new Table(

@@ -87,7 +87,7 @@ record CommandScenarios(CommandsBenchmark of) {
       words.add(1, "--jars=" + of.jars);
     }
     if (Runner.execute(Runner.commandLine(), words.toArray(String[]::new)) != 0) {
-      throw new IOException(words.get(0) + " has failed");
+      throw new IOException(words.getFirst() + " has failed");
     }
   }
 

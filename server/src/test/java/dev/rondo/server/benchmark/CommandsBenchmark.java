@@ -331,7 +331,7 @@ final class CommandsBenchmark extends Benchmark {
     void sendDespiteErrors(String test, int pipeline, long count) throws Exception {
       try {
         send(test, pipeline, count);
-      } catch (IOException e) {
+      } catch (IOException _) {
         progress(test + " on " + servers + " has ended at an error");
       }
     }

@@ -42,7 +42,7 @@ final class ImportBenchmark extends Benchmark {
       }
       Testbed.await("all sessions", () -> cluster.call("DBSIZE").number() == sessions);
       table.row(
-          "`rondo " + command.get(0) + "`",
+          "`rondo " + command.getFirst() + "`",
           Math.round(took),
           Sample.number(took / piped, 2),
           peak >> 10);

@@ -56,7 +56,10 @@ final class LargeBenchmark extends Benchmark {
     String cursor = "0";
     do {
       cursor =
-          node.call("SCAN", cursor, "MATCH", "none", "COUNT", "10000").items().get(0).toString();
+          node.call("SCAN", cursor, "MATCH", "none", "COUNT", "10000")
+              .items()
+              .getFirst()
+              .toString();
     } while (!cursor.equals("0"));
     row(
         "a full backup, s",
@@ -90,7 +93,7 @@ final class LargeBenchmark extends Benchmark {
     long began = System.nanoTime();
     Servers second = join(testbed, 2, "--move-bandwidth", "100gb");
     row("a join that takes all sessions, without a limit on bandwidth, s", secondsSince(began), 0);
-    double sent = Double.parseDouble(second.logged("bytesTaken=(\\d+)").get(0).group(1));
+    double sent = Double.parseDouble(second.logged("bytesTaken=(\\d+)").getFirst().group(1));
     row("its MB per second", sent / 1e6 / secondsSince(began), 0);
     row("CPU time of the sender, s", (node.cpu().micros() - micros) / 1e6, 0);
     row("CPU time of the new node, s", second.cpu().micros() / 1e6, 0);

@@ -109,7 +109,7 @@ abstract class LibraryBenchmark extends Benchmark {
                   WARM_UP_TURNS,
                   builds,
                   build -> measure(library, variant, build, 0, turnSeconds)));
-      var unused =
+      var _ =
           Rounds.inTurns(
               WARM_UP_TURNS, builds, build -> measure(library, variant, build, rate, turnSeconds));
     }

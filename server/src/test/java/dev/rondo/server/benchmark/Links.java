@@ -22,7 +22,7 @@ final class Links implements AutoCloseable {
   private static final int CHUNK_BYTES = 16 << 10;
 
   private final Set<Closeable> sockets = ConcurrentHashMap.newKeySet();
-  private volatile Predicate<Link> isCut = link -> false;
+  private volatile Predicate<Link> isCut = _ -> false;
 
   /** One connection through a proxy. */
   static final class Link {
@@ -54,7 +54,7 @@ final class Links implements AutoCloseable {
   void forward(int proxyPort, int serverPort) throws IOException {
     ServerSocket listener = new ServerSocket(proxyPort, 0, LOOPBACK);
     sockets.add(listener);
-    var unused = Benchmark.inBackground(() -> accept(listener, serverPort));
+    var _ = Benchmark.inBackground(() -> accept(listener, serverPort));
   }
 
   /** Cuts these links, including those that are opened later. */
@@ -67,7 +67,7 @@ final class Links implements AutoCloseable {
     while (true) {
       Socket client = listener.accept();
       Link link = new Link(listener.getLocalPort());
-      var unused = Benchmark.inBackground(() -> upload(link, client, serverPort));
+      var _ = Benchmark.inBackground(() -> upload(link, client, serverPort));
     }
   }
 
@@ -87,7 +87,7 @@ final class Links implements AutoCloseable {
         }
         if (!server.isConnected()) {
           server.connect(new InetSocketAddress(LOOPBACK, serverPort));
-          var unused = Benchmark.inBackground(() -> download(link, server, client));
+          var _ = Benchmark.inBackground(() -> download(link, server, client));
         }
         server.getOutputStream().write(chunk, 0, length);
       }

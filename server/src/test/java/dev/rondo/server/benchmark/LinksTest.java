@@ -41,7 +41,7 @@ class LinksTest {
         ofB.getOutputStream().write('z');
         assertThat(b.getInputStream().read()).isEqualTo('z');
 
-        links.cut(link -> false);
+        links.cut(_ -> false);
         a.getOutputStream().write('1');
         ofA.getOutputStream().write('2');
         assertThat(ofA.getInputStream().read()).isEqualTo('1');

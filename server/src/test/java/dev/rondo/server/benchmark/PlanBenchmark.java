@@ -134,7 +134,7 @@ final class PlanBenchmark extends Benchmark {
 
   /** Measures setups with the same number of nodes on one cluster, in turns. */
   private List<Measured> measure(Testbed testbed, List<Setup> setups) throws Exception {
-    int nodes = setups.get(0).nodes();
+    int nodes = setups.getFirst().nodes();
     Servers cluster =
         testbed.cluster(
             nodes,

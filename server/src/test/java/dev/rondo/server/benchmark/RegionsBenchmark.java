@@ -78,7 +78,7 @@ final class RegionsBenchmark extends Benchmark {
     table.row(
         "seconds to catch up on %,d writes of %,d bytes, while writes go on"
             .formatted(writes, bytes),
-        repeat(near, unused -> catchUp(testbed, near, region(all, 1))).text(1));
+        repeat(near, _ -> catchUp(testbed, near, region(all, 1))).text(1));
     print(table);
   }
 
@@ -170,7 +170,7 @@ final class RegionsBenchmark extends Benchmark {
     String prefix = write(near, writes, bytes);
     testbed.control(near, "heal");
     long began = System.nanoTime();
-    try (RedisConnection client = RedisConnection.open(near.entries().get(0))) {
+    try (RedisConnection client = RedisConnection.open(near.entries().getFirst())) {
       for (int i = 1; secondsSince(began) < MAX_CATCH_UP_SECONDS; i++) {
         client.call("SET", prefix + "later:" + i, "x".repeat(bytes));
         TimeUnit.MILLISECONDS.sleep(10);
@@ -192,7 +192,7 @@ final class RegionsBenchmark extends Benchmark {
   }
 
   private boolean hasSample(Servers far, String prefix) throws IOException {
-    try (RedisConnection connection = RedisConnection.open(far.entries().get(0))) {
+    try (RedisConnection connection = RedisConnection.open(far.entries().getFirst())) {
       for (int key = writes - 1; key >= 0; key -= 1 + writes / SAMPLED_KEYS) {
         connection.send("EXISTS", "%s%012d".formatted(prefix, key));
         connection.flush();

@@ -130,13 +130,13 @@ final class RestartsBenchmark extends Benchmark {
 
   private void measureRondo(Testbed testbed) throws Exception {
     List<ServerAddress> sentinels = Servers.addresses(testbed.ports(4), 3);
-    Servers cluster = testbed.cluster(3, List.of("--sentinel-port", sentinels.get(0).port()));
+    Servers cluster = testbed.cluster(3, List.of("--sentinel-port", sentinels.getFirst().port()));
     Testbed.await("a master", () -> masterOf(cluster, sentinels) >= 0);
     cluster.fill(workload(Workload.Mix.STRINGS, sessions));
     Callable<Routes> routes =
         () -> isPlain ? new LoadBalancer(cluster.entries()) : follow(sentinels);
-    measure(Part.COLD, "Rondo: a new cluster", routes, load -> TimeUnit.SECONDS.sleep(warmUp));
-    measure(Part.STEADY, "Rondo: no event", routes, load -> TimeUnit.SECONDS.sleep(calm));
+    measure(Part.COLD, "Rondo: a new cluster", routes, _ -> TimeUnit.SECONDS.sleep(warmUp));
+    measure(Part.STEADY, "Rondo: no event", routes, _ -> TimeUnit.SECONDS.sleep(calm));
     measureWork(testbed, cluster, routes);
 
     int paused = (masterOf(cluster, sentinels) + 1) % 3;
@@ -146,7 +146,7 @@ final class RestartsBenchmark extends Benchmark {
         Part.PAUSED,
         "Rondo: a node is paused for 150 of each 200 ms",
         isPlain ? () -> new LoadBalancer(others) : routes,
-        load -> testbed.run("sh", "-ec", PAUSES, "pauses", 5 * down, cluster.pid(paused)));
+        _ -> testbed.run("sh", "-ec", PAUSES, "pauses", 5 * down, cluster.pid(paused)));
     measure(
         Part.CRASH,
         "Rondo, three nodes: a crash",
@@ -178,12 +178,12 @@ final class RestartsBenchmark extends Benchmark {
         Part.BACKUP,
         "Rondo: a full backup",
         routes,
-        load -> testbed.run(Testbed.RONDO, "backup", "--all-nodes", "--port", cluster.port()));
+        _ -> testbed.run(Testbed.RONDO, "backup", "--all-nodes", "--port", cluster.port()));
     measure(
         Part.BULK,
         "Rondo: one client loads 200,000 sessions",
         routes,
-        load -> testbed.pipe(cluster, 0, "fill", "bulk", 200_000, 2000, "SET", "RANDOM"));
+        _ -> testbed.pipe(cluster, 0, "fill", "bulk", 200_000, 2000, "SET", "RANDOM"));
     // sessions of their own, because the usual clients check theirs
     Workload ofSurge = strings("surge:", SURGE_SESSIONS, 2000, false);
     if (parts.contains(Part.SURGE)) {
@@ -193,7 +193,7 @@ final class RestartsBenchmark extends Benchmark {
         Part.SURGE,
         "Rondo: other clients offer %,d requests per second".formatted(surgeRate),
         routes,
-        load -> surge(cluster, ofSurge));
+        _ -> surge(cluster, ofSurge));
     measure(
         Part.JOIN,
         "Rondo: a fourth node joins",
@@ -207,7 +207,7 @@ final class RestartsBenchmark extends Benchmark {
         Part.LEAVE,
         "Rondo: the fourth node leaves",
         routes,
-        load -> {
+        _ -> {
           ServerAddress fourth = Servers.addresses(cluster.port(), 4).get(3);
           RedisValue id = Servers.call(fourth, "CLUSTER", "MYID");
           testbed.run(Testbed.RONDO, "leave", id, "--wait", "--port", cluster.port());

@@ -22,7 +22,7 @@ record Rounds<S, R>(Map<S, List<R>> results) {
       for (S side : order) {
         R result = measurement.of(side);
         Benchmark.progress("round " + round + ", " + side + ": " + result);
-        results.computeIfAbsent(side, unused -> new ArrayList<>()).add(result);
+        results.computeIfAbsent(side, _ -> new ArrayList<>()).add(result);
       }
       Collections.reverse(order);
     }

@@ -51,7 +51,7 @@ final class Runner {
         .setUsageHelpWidth(100)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setOverwrittenOptionsAllowed(true)
-        .setExecutionExceptionHandler((failure, line, parsed) -> {
+        .setExecutionExceptionHandler((failure, line, _) -> {
           if (!(failure instanceof IOException)) {
             throw failure;
           }

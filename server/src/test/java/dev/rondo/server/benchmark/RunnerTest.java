@@ -16,7 +16,7 @@ class RunnerTest {
   @Test
   void roundsAlternateAndRatiosPairThem() throws Exception {
     Iterator<Double> values = List.of(1000.0, 500.0, 3000.0, 4000.0, 2000.0, 200.0).iterator();
-    Rounds<String, Double> runs = Rounds.inTurns(3, List.of("a", "b"), side -> values.next());
+    Rounds<String, Double> runs = Rounds.inTurns(3, List.of("a", "b"), _ -> values.next());
     Table table = new Table("a", "b over a");
     table.row(runs.of("a", value -> value).text(0), runs.ratio("b", "a", value -> value).text(2));
     assertThat(table.toString().lines())

@@ -67,11 +67,11 @@ record Servers(
   }
 
   int port() {
-    return entries.get(0).port();
+    return entries.getFirst().port();
   }
 
   RedisValue call(String... words) throws IOException {
-    return call(entries.get(0), words);
+    return call(entries.getFirst(), words);
   }
 
   static RedisValue call(ServerAddress server, String... words) throws IOException {
@@ -87,7 +87,7 @@ record Servers(
   }
 
   String info(String field) throws IOException {
-    return info(entries.get(0)).text(field);
+    return info(entries.getFirst()).text(field);
   }
 
   CpuTime cpu() {
@@ -199,7 +199,7 @@ record Servers(
   Result measure(Workload workload, Bench.Load load, boolean waits) throws IOException {
     try (Routes routes = routes(load.clients());
         NettyConnectionLoop loop = new NettyConnectionLoop();
-        SessionEvents events = new SessionEvents(workload, entries, Benchmark::progress)) {
+        SessionEvents _ = new SessionEvents(workload, entries, Benchmark::progress)) {
       var period =
           new Bench.Period() {
             long beganNanos;
@@ -220,7 +220,7 @@ record Servers(
       CpuTime before = cpu();
       BenchReport report =
           new Bench(waits ? new WaitingLoop(loop) : loop, routes, workload, load)
-              .measure(interval -> {}, period);
+              .measure(_ -> {}, period);
       return new Result(report, period.endedNanos - period.beganNanos, before, period.after);
     }
   }

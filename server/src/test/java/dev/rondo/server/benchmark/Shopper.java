@@ -69,7 +69,7 @@ final class Shopper {
         if (old % 2 == 1) {
           logOut(old);
         }
-      } catch (IOException e) {
+      } catch (IOException _) {
         errors.incrementAndGet();
       }
     }
@@ -117,7 +117,7 @@ final class Shopper {
     mostOrders[item]++;
     RedisValue counts =
         call("MULTI", "INCR " + key("item", item), "INCR " + key("total", 0), "EXEC");
-    long count = counts.items().get(0).number();
+    long count = counts.items().getFirst().number();
     leastOrders[item]++;
     checkOrders(item, count);
   }

@@ -95,7 +95,7 @@ final class SoakBenchmark extends Benchmark {
 
     int interval = Math.max(5, minutes * 4 / 3);
     try (Routes routes = new LoadBalancer(Servers.addresses(cluster.port(), NODES + 1))) {
-      routes.failed(0, Servers.addresses(cluster.port() + NODES, 1).get(0)); // until it joins
+      routes.failed(0, Servers.addresses(cluster.port() + NODES, 1).getFirst()); // until it joins
       began = System.nanoTime();
       BackgroundLoad pages = new BackgroundLoad(routes, web, rate, interval);
       BackgroundLoad commands = new BackgroundLoad(routes, checked, 5 * rate, interval);

@@ -18,7 +18,7 @@ final class Table {
   }
 
   String lastRow() {
-    return lines.get(lines.size() - 1);
+    return lines.getLast();
   }
 
   @Override

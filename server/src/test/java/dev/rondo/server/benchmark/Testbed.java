@@ -134,7 +134,7 @@ final class Testbed implements AutoCloseable {
         List.of("--backup-dir", cluster.directory().resolve("backup")),
         List.of(options),
         nodeOptions);
-    products.add(Servers.info(cluster.entries().get(0)).product());
+    products.add(Servers.info(cluster.entries().getFirst()).product());
     return cluster;
   }
 
@@ -201,7 +201,7 @@ final class Testbed implements AutoCloseable {
           i == 0 ? "" : "replicaof 127.0.0.1 " + redis.port());
       startRedis(redis, i, options);
     }
-    await("Redis's replicas", () -> onlineReplicas(redis.entries().get(0)) == replicas);
+    await("Redis's replicas", () -> onlineReplicas(redis.entries().getFirst()) == replicas);
     return redis.through("Redis", redis.entries().subList(0, 1));
   }
 

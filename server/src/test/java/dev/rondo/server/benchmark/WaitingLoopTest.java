@@ -18,7 +18,7 @@ class WaitingLoopTest implements ConnectionLoop, ConnectionLoop.Link, Connection
 
   @Test
   void aWriteIsAnsweredWhenItsWaitIs() {
-    Link link = new WaitingLoop(this).connect(Servers.addresses(1, 1).get(0), this);
+    Link link = new WaitingLoop(this).connect(Servers.addresses(1, 1).getFirst(), this);
     for (String command : List.of("GET", "SET", "MULTI", "SADD", "EXEC")) {
       link.send(command.getBytes(UTF_8));
     }

@@ -118,7 +118,7 @@ final class WebBenchmark extends Benchmark {
       return products.stream()
           .map(sides ->
               new Column(
-                  prefix + sides.get(0).name(),
+                  prefix + sides.getFirst().name(),
                   sides.stream().map(side -> runs.of(side, value)).toList(),
                   decimals,
                   false))
@@ -127,12 +127,12 @@ final class WebBenchmark extends Benchmark {
 
     List<Column> relative() {
       return products.subList(0, products.size() - 1).stream()
-          .map(peer -> relativeTo(peer, "Rondo relative to " + peer.get(0).name(), true))
+          .map(peer -> relativeTo(peer, "Rondo relative to " + peer.getFirst().name(), true))
           .toList();
     }
 
     Column relativeTo(List<Side> peer, String heading, boolean showsRange) {
-      List<Side> rondo = products.get(products.size() - 1);
+      List<Side> rondo = products.getLast();
       List<Sample> ratios =
           IntStream.range(0, peer.size())
               .mapToObj(i -> runs.ratio(rondo.get(i), peer.get(i), value))
@@ -193,7 +193,7 @@ final class WebBenchmark extends Benchmark {
     Figure cpu = new Figure(products, fixed, Result::cpuWithoutCompiler);
     Column withCompiler =
         new Figure(products, fixed, Result::cpu)
-            .relativeTo(products.get(0), "relative to Redis, with the JIT compiler", false);
+            .relativeTo(products.getFirst(), "relative to Redis, with the JIT compiler", false);
     print(
         table(
             "CPU time per request, µs",
@@ -214,7 +214,7 @@ final class WebBenchmark extends Benchmark {
     print(
         products.stream()
             .map(sides ->
-                sides.get(0).name() + " " + (failures(fixed, sides) + failures(full, sides)))
+                sides.getFirst().name() + " " + (failures(fixed, sides) + failures(full, sides)))
             .collect(Collectors.joining(", ", "Failed requests: ", ".")));
   }
 

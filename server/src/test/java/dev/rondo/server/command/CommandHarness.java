@@ -105,7 +105,7 @@ public final class CommandHarness implements AutoCloseable {
 
   /** Opens a node with these commands over an empty store on the heap. */
   public static CommandHarness open(List<CommandSpec> rows) {
-    return open(clock -> rows);
+    return open(_ -> rows);
   }
 
   /** As {@link #open(List)}, for commands that have to be given the node's clock. */
@@ -266,7 +266,7 @@ public final class CommandHarness implements AutoCloseable {
   /** Makes a key hold an entry as it is, for instance one that was merged. */
   public void plant(String key, Entry entry) {
     CompletableFuture<Boolean> planted = new CompletableFuture<>();
-    store.mutate(key(key), stored -> Mutation.Outcome.put(true, entry), completing(planted));
+    store.mutate(key(key), _ -> Mutation.Outcome.put(true, entry), completing(planted));
     await(planted);
   }
 

@@ -43,8 +43,8 @@ public final class CommonRows {
                 CommandHarness.DATABASES,
                 clock,
                 RandomGenerator.of("L64X128MixRandom"),
-                key -> -1,
-                (millis, task) -> {},
+                _ -> -1,
+                (_, _) -> {},
                 ALWAYS_SYNCED)
             .rows());
     return rows;

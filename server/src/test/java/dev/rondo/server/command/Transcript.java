@@ -50,7 +50,7 @@ public final class Transcript {
       if (line.startsWith("# ")) {
         scenes.add(new Transcript(line.substring(2)));
       } else if (!line.isBlank()) {
-        scenes.get(scenes.size() - 1).lines.add(line);
+        scenes.getLast().lines.add(line);
       }
     }
     assertThat(scenes).as(resource).isNotEmpty();

@@ -59,8 +59,7 @@ class ConfigTest {
   @Test
   void aListenerSeesTheNewValueInTheConfigToo() {
     List<Integer> seen = new ArrayList<>();
-    config.onChange(
-        NetworkSettings.TIMEOUT, value -> seen.add(config.get(NetworkSettings.TIMEOUT)));
+    config.onChange(NetworkSettings.TIMEOUT, _ -> seen.add(config.get(NetworkSettings.TIMEOUT)));
 
     config.set("timeout", "7");
 

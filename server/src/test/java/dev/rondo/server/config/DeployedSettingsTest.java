@@ -116,7 +116,7 @@ class DeployedSettingsTest {
             VARIABLE
                 .matcher(Files.readString(file))
                 .results()
-                .collect(Collectors.toMap(MatchResult::group, match -> "", (one, other) -> one));
+                .collect(Collectors.toMap(MatchResult::group, _ -> "", (one, _) -> one));
 
         assertThat(Environment.parse(variables).assignments())
             .as("%s", file)

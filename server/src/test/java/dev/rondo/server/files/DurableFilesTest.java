@@ -39,7 +39,7 @@ final class DurableFilesTest {
   @Test
   void aNewDataDirectoryIsForcedWithAllAboveAndBelowIt() throws IOException {
     Path data = directory.resolve("a").resolve("data");
-    assertThat(ForcedPaths.of(() -> CommandHarness.onDisk(data, clock -> List.of()).close()))
+    assertThat(ForcedPaths.of(() -> CommandHarness.onDisk(data, _ -> List.of()).close()))
         .contains(directory, directory.resolve("a"), data, data.resolve("log"));
   }
 

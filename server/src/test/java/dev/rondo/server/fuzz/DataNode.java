@@ -54,8 +54,7 @@ final class DataNode implements AutoCloseable {
             new SortCommands().rows(),
             new TransactionCommands().rows(),
             new CommandCommands().rows(),
-            new KeyCommands(1, clock, random, key -> 0, (millis, task) -> task.run(), new Synced())
-                .rows())
+            new KeyCommands(1, clock, random, _ -> 0, (_, task) -> task.run(), new Synced()).rows())
         .flatMap(List::stream)
         .toList();
   }

@@ -69,7 +69,7 @@ record Decoder(String name, String refusal, Consumer<byte[]> code) {
 
   /** Gives an input to the decoder that its first byte chooses. */
   static void run(List<Decoder> decoders, byte[] input) {
-    var unused = decoders.get(Inputs.choice(input, decoders.size())).accepts(Inputs.rest(input));
+    var _ = decoders.get(Inputs.choice(input, decoders.size())).accepts(Inputs.rest(input));
   }
 
   /** The inputs for these decoders in the file {@code seeds}. */

@@ -90,7 +90,7 @@ final class DumpTarget implements FuzzTarget {
 
   private void restore(byte[] payload) {
     if (RdbPayload.isCollection(payload)) {
-      parse(() -> new RdbPayload().restoreInParts(payload, part -> {}));
+      parse(() -> new RdbPayload().restoreInParts(payload, _ -> {}));
     }
     if (!restores(payload)) {
       return;
@@ -133,7 +133,7 @@ final class DumpTarget implements FuzzTarget {
           }
         };
     try {
-      DumpFile.open(file).read(receiver, bytes -> {});
+      DumpFile.open(file).read(receiver, _ -> {});
     } catch (IOException refused) {
       assertThat(refused.getMessage()).isNotBlank();
     }

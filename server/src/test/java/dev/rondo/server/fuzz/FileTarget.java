@@ -76,7 +76,7 @@ final class FileTarget implements FuzzTarget {
       throw new UncheckedIOException(e);
     }
     LogReader.read(
-        directory, new Inventory(directory), frame -> LogCodec.decode(frame, ROWS), damage -> {});
+        directory, new Inventory(directory), frame -> LogCodec.decode(frame, ROWS), _ -> {});
   }
 
   private static void manifest(byte[] bytes) {

@@ -152,7 +152,7 @@ final class CheckedLoad {
             return Objects.toString(connection.call(words), "");
           } catch (ErrorReply e) {
             return fail(e.code(), "-" + e.getMessage());
-          } catch (IOException e) {
+          } catch (IOException _) {
             broken.incrementAndGet();
             uses = 0;
           }
@@ -180,7 +180,7 @@ final class CheckedLoad {
         if (!password.isEmpty()) {
           connection.call(Connection.words("AUTH " + password));
         }
-      } catch (ErrorReply e) {
+      } catch (ErrorReply _) {
         refused.incrementAndGet();
       }
     }

@@ -60,10 +60,10 @@ final class CollectionLoad {
       if (load.number(5) > 0) {
         queue(load.number(5));
       }
-      growth("RPUSH", size -> "job");
+      growth("RPUSH", _ -> "job");
       growth("HSET", size -> element(random.nextInt(size)) + " " + random.nextInt());
       growth("ZADD", size -> random.nextInt(size) + " " + element(random.nextInt(size)));
-      growth("XADD", size -> "* field value");
+      growth("XADD", _ -> "* field value");
       bits(6 << 10, 6 << 20);
       rename();
       bystanders(key("HSET", large));

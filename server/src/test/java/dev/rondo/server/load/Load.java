@@ -32,7 +32,7 @@ public record Load(List<String> arguments, InputStream in, OutputStream out, int
   }
 
   public void run() throws Exception {
-    switch (arguments.get(0)) {
+    switch (arguments.getFirst()) {
       case "fill" -> new PipedLoad(this).fill();
       case "churn" -> new PipedLoad(this).churn();
       case "checked" -> new CheckedLoad(this).run();
@@ -43,7 +43,7 @@ public record Load(List<String> arguments, InputStream in, OutputStream out, int
       case "multi" -> TransactionLoad.run(this, TransactionLoad::multi);
       case "queue" -> TransactionLoad.run(this, TransactionLoad::queue);
       case "rename" -> TransactionLoad.run(this, TransactionLoad::rename);
-      default -> throw new IllegalArgumentException("unknown workload " + arguments.get(0));
+      default -> throw new IllegalArgumentException("unknown workload " + arguments.getFirst());
     }
   }
 

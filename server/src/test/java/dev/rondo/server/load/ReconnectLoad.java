@@ -76,7 +76,7 @@ final class ReconnectLoad {
             (System.nanoTime() - began) / 1e9,
             millis.get(millis.size() / 2),
             millis.get(millis.size() * 99 / 100),
-            millis.get(millis.size() - 1)));
+            millis.getLast()));
   }
 
   /** Connects and sends a PING. */
@@ -90,7 +90,7 @@ final class ReconnectLoad {
     Client(Bootstrap bootstrap, SslContext tls) {
       this.tls = tls;
       channel = bootstrap.clone().handler(this).connect().channel();
-      channel.closeFuture().addListener(closed -> reply.complete(false));
+      channel.closeFuture().addListener(_ -> reply.complete(false));
     }
 
     long timePing() {
@@ -104,7 +104,7 @@ final class ReconnectLoad {
     }
 
     private static void ping(Channel to) {
-      var unused = to.writeAndFlush(ByteBufUtil.writeAscii(to.alloc(), "PING\r\n"));
+      var _ = to.writeAndFlush(ByteBufUtil.writeAscii(to.alloc(), "PING\r\n"));
     }
 
     @Override

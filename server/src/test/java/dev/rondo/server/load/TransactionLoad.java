@@ -73,7 +73,7 @@ final class TransactionLoad {
     compareServers(
         format("%,d %ss", calls, command),
         turns,
-        (server, turn) -> {
+        (server, _) -> {
           server.call("FLUSHALL");
           return server.time("EVAL", source, 1, "key");
         });
@@ -127,14 +127,14 @@ final class TransactionLoad {
     for (int i = 0; i < WORKERS; i++) {
       connect(i % servers);
     }
-    Connection first = connections.get(0);
+    Connection first = connections.getFirst();
     String source = keyAt(first, 0, "");
     String target = keyAt(first, 1, source);
     ExecutorService threads = Executors.newFixedThreadPool(WORKERS);
     try {
-      Timed pop = (node, turn) -> drain(threads, "RPOP", source);
+      Timed pop = (_, _) -> drain(threads, "RPOP", source);
       Timed move =
-          (node, turn) -> {
+          (node, _) -> {
             node.call("DEL", target);
             return drain(threads, "RPOPLPUSH", source, target);
           };
@@ -150,7 +150,7 @@ final class TransactionLoad {
     for (int i = 0; i < jobs; i++) {
       push.add("job:" + i);
     }
-    connections.get(0).call(push.toArray());
+    connections.getFirst().call(push.toArray());
     List<Callable<Integer>> workers = new ArrayList<>();
     for (Connection worker : connections) {
       workers.add(() -> {

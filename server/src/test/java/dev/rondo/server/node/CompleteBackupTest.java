@@ -26,7 +26,7 @@ final class CompleteBackupTest {
 
   /** Starts a node for each data centre, stores 200 keys, and backs them up. */
   private LocalNode start(String... dataCentres) throws IOException {
-    Stream.of(dataCentres).forEach(each -> nodes.add(new LocalNode(directory)));
+    Stream.of(dataCentres).forEach(_ -> nodes.add(new LocalNode(directory)));
     String seeds = nodes.stream().map(LocalNode::address).collect(Collectors.joining(","));
     for (int i = 0; i < nodes.size(); i++) {
       nodes
@@ -42,7 +42,7 @@ final class CompleteBackupTest {
               dataCentres[i])
           .start();
     }
-    LocalNode first = nodes.get(0);
+    LocalNode first = nodes.getFirst();
     LocalNode.await()
         .until(() ->
             first
@@ -76,7 +76,7 @@ final class CompleteBackupTest {
   @Test
   void aMinorityIsNeitherBackedUpNorRestoredAsComplete() throws IOException {
     LocalNode first = start("east", "east", "east");
-    Path good = stored().get(0);
+    Path good = stored().getFirst();
     LocalNode.stopAll(nodes);
     expect(
         first.start().rondo("backup", "--all-nodes", "--keep", "1"),
@@ -89,7 +89,7 @@ final class CompleteBackupTest {
     Path file = good.resolve("COMPLETE");
     List<String> parts = BackupSummary.decode(Files.readString(file), "it").nodes();
     expect(
-        first.rondo("restore", "--check", "--from", good.resolve(parts.get(0)).toString()),
+        first.rondo("restore", "--check", "--from", good.resolve(parts.getFirst()).toString()),
         3,
         "is NOT complete",
         "16,384 slots");

@@ -68,7 +68,7 @@ class EventLoopsTest {
         "--io-threads %d --io-threads-busy-percent 0 --cluster-replicas 2"
             + " --cluster-request-timeout 20000 --seeds %s";
     for (LocalNode node : nodes) {
-      node.start(options.formatted(LOOPS, nodes.get(0).address()).split(" "));
+      node.start(options.formatted(LOOPS, nodes.getFirst().address()).split(" "));
       LocalNode.await().until(() -> node.send("SET k v").startsWith("+OK"));
     }
   }
@@ -135,7 +135,7 @@ class EventLoopsTest {
 
   private long loopsInUse() throws IOException {
     return LOOP_OF_NAMED
-        .matcher(nodes.get(0).send("CLIENT LIST"))
+        .matcher(nodes.getFirst().send("CLIENT LIST"))
         .results()
         .map(match -> match.group(1))
         .distinct()

@@ -141,7 +141,7 @@ public final class LocalNode implements AutoCloseable {
     StringWriter err = new StringWriter();
     CommandLine line =
         RondoCli.create(
-            config -> {
+            _ -> {
               throw new IOException("no node is started here");
             },
             Map.of());

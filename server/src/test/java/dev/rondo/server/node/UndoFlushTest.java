@@ -204,7 +204,7 @@ class UndoFlushTest {
     for (int i = 0; i < 20; i++) {
       run("SET test " + i, "FLUSHALL");
     }
-    String id = undo("--list").lines().reduce((one, next) -> next).orElseThrow().split(" ", -1)[0];
+    String id = undo("--list").lines().reduce((_, next) -> next).orElseThrow().split(" ", -1)[0];
 
     LocalNode.Ran refused = node.rondo("undo-flush", "--flush", id);
     assertThat(refused.status()).isOne();

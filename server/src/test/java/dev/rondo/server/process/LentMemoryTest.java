@@ -33,9 +33,9 @@ class LentMemoryTest {
     }
     assertThat(lent).hasValue(ALL / 4);
 
-    IntStream.range(0, 1500).forEach(tick -> memory.tick());
+    IntStream.range(0, 1500).forEach(_ -> memory.tick());
     assertThat(lent).hasValueBetween(ALL / 2, ALL - 1);
-    IntStream.range(0, 1500).forEach(tick -> memory.tick());
+    IntStream.range(0, 1500).forEach(_ -> memory.tick());
     assertThat(lent).hasValue(ALL);
   }
 }

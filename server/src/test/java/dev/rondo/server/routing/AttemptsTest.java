@@ -60,7 +60,7 @@ class AttemptsTest {
       cluster.network.whileAnswerIsLost =
           () -> {
             cluster.clock.advanceMillis(1000);
-            var unused = other.start(other.newSession(), "SET " + key + " later");
+            var _ = other.start(other.newSession(), "SET " + key + " later");
             cluster.clock.advanceMillis(1000);
           };
       assertThat(cluster.node(0).run("SET " + key + " first")).startsWith("-TIMEOUT ");
@@ -91,7 +91,7 @@ class AttemptsTest {
                 cluster.nanos.addAndGet(TimeUnit.SECONDS.toNanos(10));
                 call.fail(new MovedException(cluster.node(1).id));
               });
-      var unused = node.runWith(waiting, "incr " + cluster.keyOf(node, "k"));
+      var _ = node.runWith(waiting, "incr " + cluster.keyOf(node, "k"));
       assertThat(cluster.network.forwarded)
           .contains(new DirectNetwork.Forwarded(node.id, cluster.node(1).id));
     }

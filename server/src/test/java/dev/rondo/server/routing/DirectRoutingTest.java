@@ -53,7 +53,7 @@ final class DirectRoutingTest {
   }
 
   private void tick(int times) {
-    IntStream.range(0, times).forEach(i -> here.slotMaps.tick());
+    IntStream.range(0, times).forEach(_ -> here.slotMaps.tick());
   }
 
   private void settle() {
@@ -178,8 +178,8 @@ final class DirectRoutingTest {
     for (FrontEnd node : cluster.nodes) {
       List<String> own =
           keys.stream()
-              .filter(
-                  key -> cluster.ring.replicasOf(Slots.of(Bytes.of(key))).get(0).equals(node.id))
+              .filter(key ->
+                  cluster.ring.replicasOf(Slots.of(Bytes.of(key))).getFirst().equals(node.id))
               .toList();
       assertThat(node.runAs(client, "dbsize")).isEqualTo(":" + own.size() + "\r\n");
       assertThat(keysIn(node.runAs(client, "keys *"))).containsExactlyInAnyOrderElementsOf(own);
@@ -261,7 +261,7 @@ final class DirectRoutingTest {
     assertThat(run("keys *")).contains(theirs);
     assertThat(here.runAs(direct(new ArrayList<>()), "keys *")).doesNotContain(theirs);
 
-    IntStream.range(0, 200).forEach(i -> run("get OURS"));
+    IntStream.range(0, 200).forEach(_ -> run("get OURS"));
     assertThat(run("keys *")).as("one slot proves nothing").contains(theirs);
     IntStream.range(0, 200).forEach(i -> run("get " + cluster.keyOf(here, i + "-")));
     assertThat(run("keys *")).doesNotContain(theirs);

@@ -127,7 +127,7 @@ public final class FrontEnd implements AutoCloseable {
             timers,
             cluster.iterations,
             link,
-            (target, key, row) -> true,
+            (_, _, _) -> true,
             RequestSettings.DEFAULT,
             replicas,
             SlotLeases.NONE,
@@ -142,13 +142,7 @@ public final class FrontEnd implements AutoCloseable {
             RequestSettings.DEFAULT.requestTimeoutMillis());
     writes =
         new WriteService(
-            state,
-            replica,
-            requests,
-            timers,
-            (target, key, row) -> true,
-            (slot, epoch) -> {},
-            SlotLeases.NONE);
+            state, replica, requests, timers, (_, _, _) -> true, (_, _) -> {}, SlotLeases.NONE);
 
     keyspace = new FanOutKeyspace(peers, coordinator, replica, this::flushAllNodes);
     routing =
@@ -187,7 +181,7 @@ public final class FrontEnd implements AutoCloseable {
         new CommandReports(observer, monitors, Audit.NONE, cluster.nanos::get),
         () -> cluster.policy,
         new DirectRouting(
-            routing, peers.state(), slotMaps, (node, tls) -> peers.state().addressOf(node)),
+            routing, peers.state(), slotMaps, (node, _) -> peers.state().addressOf(node)),
         null);
   }
 
@@ -266,7 +260,7 @@ public final class FrontEnd implements AutoCloseable {
             .map(each ->
                 new CheckedCommand(dispatcher, each, null, session, Consistency.QUORUM, target))
             .toList(),
-        ran -> result.complete(null));
+        _ -> result.complete(null));
     return result.orTimeout(60, TimeUnit.SECONDS).join();
   }
 

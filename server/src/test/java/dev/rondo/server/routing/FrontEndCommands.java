@@ -74,7 +74,7 @@ final class FrontEndCommands {
                       node.scriptThreads,
                       node.coordinator.transactions(),
                       4 << 20,
-                      bytes -> true,
+                      _ -> true,
                       Runnable::run),
                   node.scripts,
                   new Libraries(new Metadata(new MemoryDisk(), node.replica::nextHybridTime, 1)),

@@ -67,7 +67,7 @@ public final class FrontEnds implements Scheduler, AutoCloseable {
   public String keyOf(FrontEnd node, String name) {
     for (int i = 0; ; i++) {
       String key = name + i;
-      if (ring.replicasOf(Slots.of(Bytes.of(key))).get(0).equals(node.id)) {
+      if (ring.replicasOf(Slots.of(Bytes.of(key))).getFirst().equals(node.id)) {
         return key;
       }
     }

@@ -16,10 +16,10 @@ class LongRepliesTest {
   private final LongReplies replies = new LongReplies(clock, new AtomicLong()::incrementAndGet);
   private final List<Boolean> continued = new ArrayList<>();
   private final List<Throwable> failures = new ArrayList<>();
-  private final Completion<byte[]> done = Completions.of(part -> {}, failures::add);
+  private final Completion<byte[]> done = Completions.of(_ -> {}, failures::add);
 
   private void begin() {
-    replies.target(reply -> new byte[0], done).deliverPart(out -> {}, continued::add);
+    replies.target(_ -> new byte[0], done).deliverPart(_ -> {}, continued::add);
   }
 
   @Test

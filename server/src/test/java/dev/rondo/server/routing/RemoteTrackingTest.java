@@ -57,7 +57,7 @@ final class RemoteTrackingTest {
             new Peers(
                 new View(node),
                 new Wire(),
-                (millis, task) -> () -> {},
+                (_, _) -> () -> {},
                 () -> nanos,
                 RoutingSettings.DEFAULT),
             replicas.size(),

@@ -450,7 +450,7 @@ final class RoutingTest {
     there.monitors.add(monitor);
     here.run("set %s v".formatted(theirs));
     assertThat(lines).hasSize(1);
-    assertThat(lines.get(0)).contains("[0 127.0.0.1:50000] \"set\"");
+    assertThat(lines.getFirst()).contains("[0 127.0.0.1:50000] \"set\"");
   }
 
   @Test
@@ -469,7 +469,8 @@ final class RoutingTest {
           ForwardReplyCodec.chunk(
               new ScanChunk(ScanChunk.END, List.of(new ScanChunk.Row(named, stored))));
       assertThat(
-              List.of(read.join(), ForwardReplyCodec.decodeChunk(0, chunk).rows().get(0).entry()))
+              List.of(
+                  read.join(), ForwardReplyCodec.decodeChunk(0, chunk).rows().getFirst().entry()))
           .map(Entry::loadedBytes)
           .containsOnly(stored.loadedBytes());
     }

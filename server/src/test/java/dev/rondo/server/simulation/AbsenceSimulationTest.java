@@ -32,7 +32,7 @@ final class AbsenceSimulationTest {
             .findFirst()
             .orElseThrow();
     SimCommand command = new SimCommand(id, Kind.SET, key, "v", Level.Named.ALL);
-    return SimClient.send(cluster, cluster.member(0), command, ended -> {});
+    return SimClient.send(cluster, cluster.member(0), command, _ -> {});
   }
 
   private static void awaitLoss(SimCluster cluster, SimMember lost) {
@@ -97,11 +97,11 @@ final class AbsenceSimulationTest {
                   .toList();
           List<SimMember> others = replicas.subList(1, 3);
           others.forEach(
-              other -> replicas.get(0).disconnected(other.id(), other.machine.address()));
-          assertThat(replicas.get(0).node().members().live()).hasSize(3);
+              other -> replicas.getFirst().disconnected(other.id(), other.machine.address()));
+          assertThat(replicas.getFirst().node().members().live()).hasSize(3);
           AtomicBoolean isOnAMajority = new AtomicBoolean();
           replicas
-              .get(0)
+              .getFirst()
               .connect(Witness.NONE, Level.Named.QUORUM)
               .send(
                   List.of("SET k v"),

@@ -51,7 +51,7 @@ final class AccidentalFlush {
     use();
     use();
     cluster.simulation.runUntil("all are answered", Duration.ofSeconds(10), traffic::hasEnded);
-    new UndoClient(cluster.simulation, cluster.present().get(0)).undo();
+    new UndoClient(cluster.simulation, cluster.present().getFirst()).undo();
     for (String key : keys) {
       Exchange use = used.get(key);
       boolean removes = use != null && use.line().matches("(DEL|SREM) .*");

@@ -37,13 +37,13 @@ final class AdmissionSimulationTest {
   }
 
   private static Map<String, String> manyKeys() {
-    return IntStream.range(0, KEYS).boxed().collect(Collectors.toMap(i -> "k" + i, i -> "1"));
+    return IntStream.range(0, KEYS).boxed().collect(Collectors.toMap(i -> "k" + i, _ -> "1"));
   }
 
   /** Starts a single node with many keys, and returns when all nodes have met it. */
   private static SimMember startDonor(SimCluster cluster) {
     SimMember single = cluster.add();
-    single.runAlone(manyKeys(), metadata -> {});
+    single.runAlone(manyKeys(), _ -> {});
     single.start();
     single.slowDisk(40);
     cluster.simulation.runUntil(

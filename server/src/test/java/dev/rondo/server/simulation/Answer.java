@@ -68,7 +68,7 @@ record Answer(Outcome outcome, String text) {
           rest.equals("-1")
               ? NIL
               : IntStream.range(0, Integer.parseInt(rest))
-                  .mapToObj(i -> shown(lines))
+                  .mapToObj(_ -> shown(lines))
                   .collect(Collectors.joining(", "));
       default -> rest;
     };

@@ -73,7 +73,7 @@ final class BatchSimulationTest {
         simulation -> {
           SimCluster cluster = formed(simulation, nodes);
           IntSummaryStatistics records = new IntSummaryStatistics();
-          cluster.network.addTap((from, to, connectionClass, message) -> {
+          cluster.network.addTap((_, _, _, message) -> {
             if (message instanceof WriteMessages.Batch batch) {
               records.accept(batch.count());
             }
@@ -105,7 +105,7 @@ final class BatchSimulationTest {
           }
           IntSummaryStatistics commands = new IntSummaryStatistics();
           IntSummaryStatistics replies = new IntSummaryStatistics();
-          cluster.network.addTap((from, to, connectionClass, message) -> {
+          cluster.network.addTap((_, _, _, message) -> {
             Message counted = isRelayed ? relayedIn(message) : message;
             if (counted instanceof ForwardMessages.ForwardBatch batch) {
               commands.accept(batch.parts());
@@ -148,7 +148,7 @@ final class BatchSimulationTest {
 
           for (int key = 0; key < KEYS; key++) {
             List<@Nullable Entry> copies = cluster.copies(new Key(0, SimCommand.bytes("0:" + key)));
-            assertThat(copies).allMatch(copy -> SimCluster.same(copy, copies.get(0)));
+            assertThat(copies).allMatch(copy -> SimCluster.same(copy, copies.getFirst()));
           }
           assertThat(run(cluster, "HGET %s seen")).containsOnly("396");
         });

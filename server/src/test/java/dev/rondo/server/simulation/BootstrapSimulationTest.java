@@ -176,7 +176,7 @@ final class BootstrapSimulationTest {
           SimMember first = cluster.member(2);
           SimMember follower = cluster.member(3);
           startApart(cluster, List.of(old, cluster.member(1)));
-          follower.runAlone(Map.of("own", "1"), metadata -> {});
+          follower.runAlone(Map.of("own", "1"), _ -> {});
           cluster.network.isolate(List.of(first.machine, follower.machine));
           first.start();
           simulation.runUntil("it has a cluster of its own", LIMIT, first::isServing);
@@ -216,7 +216,7 @@ final class BootstrapSimulationTest {
           SimCluster cluster = withSeeds(simulation, 3, 3);
           cluster.needsSeedMajority = true;
           SimMember single = cluster.member(2);
-          single.runAlone(Map.of("own", "1"), metadata -> {});
+          single.runAlone(Map.of("own", "1"), _ -> {});
 
           if (simulation.schedule().variant("seeds start apart")) {
             startApart(cluster, List.of(cluster.member(0), cluster.member(1)));

@@ -68,7 +68,7 @@ final class BusyKeysSimulationTest {
         Seeds.count(1),
         simulation -> {
           SimCluster cluster = fiveNodes(simulation, 10);
-          var unused =
+          var _ =
               simulation.after(
                   LOAD.dividedBy(2).toNanos(),
                   "new terms",

@@ -43,7 +43,7 @@ final class CatchUpCheck {
       state = self.state();
       incarnation = self.incarnation();
     }
-    var unused = cluster.simulation.after(LOOK_NANOS, "look", this::look);
+    var _ = cluster.simulation.after(LOOK_NANOS, "look", this::look);
   }
 
   private void check() {

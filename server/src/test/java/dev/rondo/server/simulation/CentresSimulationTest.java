@@ -214,7 +214,7 @@ final class CentresSimulationTest {
           simulation.runFor(Duration.ofSeconds(3));
           assertLocal(at(cluster, Level.Named.LOCAL_QUORUM));
           cluster.history.checkNoReaderGoesBack();
-          SimMember survivor = cluster.in(WEST).get(0);
+          SimMember survivor = cluster.in(WEST).getFirst();
           for (SimMember member : lost) {
             assertThat(survivor.node().admin().forget(member.id())).isEqualTo(ForgetResult.DONE);
             cluster.left.add(member);

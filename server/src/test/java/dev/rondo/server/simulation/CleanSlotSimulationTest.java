@@ -103,19 +103,19 @@ final class CleanSlotSimulationTest {
     void failWriteAndFinish() {
       Simulation simulation = cluster.simulation;
       simulation.runUntil("slots move", PLAN_LIMIT, () -> phase() == Plan.Phase.MOVE);
-      cluster.network.drop((from, to, message) ->
+      cluster.network.drop((from, _, message) ->
           from == cluster.member(1).machine && message instanceof RingMessages.TopologyReply);
       simulation.runFor(A_WHILE); // the new replicas are filled
       assertThat(phase()).isEqualTo(Plan.Phase.MOVE);
 
       cluster.network.heal();
-      cluster.network.drop((from, to, message) ->
+      cluster.network.drop((from, _, message) ->
           (from == former.machine
               && (message instanceof WriteMessages.Write
                   || message instanceof WriteMessages.Batch)));
       former
           .connect(Witness.NONE, Level.Named.QUORUM)
-          .send(List.of("SET " + failed + " 2"), answer -> {});
+          .send(List.of("SET " + failed + " 2"), _ -> {});
       simulation.runUntil("the plan ends", PLAN_LIMIT, () -> phase() == null);
       simulation.runFor(Duration.ofSeconds(1));
       assertThat(former.node().hintsFor(other.id())).isPositive();
@@ -219,7 +219,7 @@ final class CleanSlotSimulationTest {
           scene
               .first
               .connect(Witness.NONE, Level.Named.QUORUM)
-              .send(List.of("SET " + scene.name + " 2"), answer -> {});
+              .send(List.of("SET " + scene.name + " 2"), _ -> {});
           simulation.runFor(Duration.ofMillis(50));
           scene.first.crash(); // before the write leaves a hint
           simulation.runFor(Duration.ofSeconds(12));

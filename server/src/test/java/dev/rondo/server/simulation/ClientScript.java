@@ -77,7 +77,7 @@ record ClientScript(int number, Subject subject, String beginning, List<Line> li
       long seed) {
     Subject subject = subjects.get((int) (place % subjects.size()));
     List<String> commands = new ArrayList<>(subject.commands());
-    subject.commands().subList(0, commands.size() / 2).forEach(any -> commands.add(""));
+    subject.commands().subList(0, commands.size() / 2).forEach(_ -> commands.add(""));
     int steps = Math.min(MAX_STEPS, schedule.steps().size());
     int firstSteps = schedule.steps().size() - steps + 1;
     long count = (long) TIMINGS.size() * subject.beginnings().size() * firstSteps;

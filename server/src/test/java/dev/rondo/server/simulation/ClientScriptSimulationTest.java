@@ -185,7 +185,7 @@ final class ClientScriptSimulationTest {
 
   @Test
   void linearizableWithAnOldDisk() {
-    Step purge = PURGE.of("A").get(0).lasting(FaultInjector.PURGE_MILLIS, false);
+    Step purge = PURGE.of("A").getFirst().lasting(FaultInjector.PURGE_MILLIS, false);
     List<FaultSchedule> schedules =
         join(CALM.of("A"), CUTS).stream()
             .flatMap(first -> Stream.of(List.of(first, purge), List.of(first)))
@@ -277,6 +277,7 @@ final class ClientScriptSimulationTest {
   @Test
   void noHalfOfATransactionOutlivesItsCoordinator() {
     areWhole(
-        FaultSchedule.of(join(List.of(DROP.of("A").get(0).lasting(300, false)), VANISH.of("A"))));
+        FaultSchedule.of(
+            join(List.of(DROP.of("A").getFirst().lasting(300, false)), VANISH.of("A"))));
   }
 }

@@ -65,7 +65,7 @@ final class ClockSimulationTest {
       for (SimMember member : cluster.members) {
         for (Level level : List.of(Level.Named.ONE, Level.Named.QUORUM)) {
           SimCommand get = new SimCommand(1_000_000_000L + reads.size(), Kind.GET, key, "", level);
-          Operation read = SimClient.send(cluster, member, get, ended -> {});
+          Operation read = SimClient.send(cluster, member, get, _ -> {});
           reads.add(read);
         }
       }

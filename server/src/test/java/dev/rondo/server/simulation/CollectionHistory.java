@@ -74,7 +74,7 @@ final class CollectionHistory {
   }
 
   private List<Event> of(Key key) {
-    return events.computeIfAbsent(key, any -> new ArrayList<>());
+    return events.computeIfAbsent(key, _ -> new ArrayList<>());
   }
 
   void check(Key key, @Nullable Entry copy) {
@@ -120,7 +120,7 @@ final class CollectionHistory {
                       .noneMatch(other ->
                           other.base().clock().includes(event.dot()) && other.touches(element));
           if (holds) {
-            left.computeIfAbsent(element, any -> new HashSet<>()).add(event.dot().counter());
+            left.computeIfAbsent(element, _ -> new HashSet<>()).add(event.dot().counter());
           }
         }
       }

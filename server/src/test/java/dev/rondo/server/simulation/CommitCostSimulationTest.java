@@ -83,7 +83,7 @@ final class CommitCostSimulationTest {
         simulation -> {
           CommitScene s = new CommitScene(simulation, 3, 3);
           s.evenLinks(HOP_MILLIS);
-          s.cluster.network.addTap((from, to, connectionClass, message) -> count(message));
+          s.cluster.network.addTap((_, _, _, message) -> count(message));
           SoftAssertions all = new SoftAssertions();
           ROWS.forEach(row -> measure(s, row, all));
           all.assertAll();
@@ -99,7 +99,7 @@ final class CommitCostSimulationTest {
     scenes(s -> {
       s.evenLinks(1);
       List<Message> sent = new ArrayList<>();
-      s.cluster.network.addTap((from, to, connectionClass, message) -> sent.add(message));
+      s.cluster.network.addTap((_, _, _, message) -> sent.add(message));
       for (SimMember client : List.of(s.a, s.b, s.c)) {
         String like = "MULTI; SADD %slikers %s; HINCRBY %1$scounts likes 1; EXEC";
         String post = s.keyOf(s.a);

@@ -32,12 +32,13 @@ final class CommitGateSimulationTest {
     SimCluster cluster = SimCluster.of(simulation, 3).seeds(3).fixedShares().formed();
     int slot = new Key(0, SimCommand.bytes("{k}")).slot();
     SimMember at =
-        cluster.member((int) cluster.member(0).node().state().replicas(slot).get(0).actor() - 1);
+        cluster.member(
+            (int) cluster.member(0).node().state().replicas(slot).getFirst().actor() - 1);
     List<String> shown = new ArrayList<>();
     List<String> uncommitted = new ArrayList<>();
     for (int i = 0; i < KEYS; i++) {
       String name = "{k}" + i;
-      at.connect(Witness.NONE, Level.Named.ONE).send(List.of("SET " + name + " new"), any -> {});
+      at.connect(Witness.NONE, Level.Named.ONE).send(List.of("SET " + name + " new"), _ -> {});
       at.connect(Witness.NONE, Level.Named.ONE)
           .send(
               List.of(read.formatted(name)),

@@ -181,12 +181,12 @@ final class CommitMomentsSimulationTest {
 
   @Test
   void crashAtEachMoment() {
-    faults(1, 0, (s, node) -> node.crash());
+    faults(1, 0, (_, node) -> node.crash());
   }
 
   @Test
   void pauseAtEachMoment() {
-    faults(0, 1, (s, node) -> node.pause());
+    faults(0, 1, (_, node) -> node.pause());
   }
 
   @Test
@@ -203,7 +203,7 @@ final class CommitMomentsSimulationTest {
           CommitScene s = new CommitScene(simulation, 5, 5);
           List<Case> cases = begin(s, 3);
           s.a.crash();
-          var unused = readAndWrite(cases, s.c);
+          var _ = readAndWrite(cases, s.c);
           s.pass(simulation.newRandom().nextInt(700));
           s.b.crash();
           s.pass(FAULT_MILLIS);

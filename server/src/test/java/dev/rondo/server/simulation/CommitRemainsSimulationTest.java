@@ -24,7 +24,7 @@ final class CommitRemainsSimulationTest {
         s.reply(s.a, "MSET %s 1 %s 1", x, y);
         s.pass(200);
         s.delay(s.b, s.c, NEVER_MILLIS);
-        var unused = s.begin(s.a, "MSET %s 2 %s 2".formatted(x, y));
+        var _ = s.begin(s.a, "MSET %s 2 %s 2".formatted(x, y));
 
         s.until("the write intent", () -> s.hasIntent(s.b, y));
         s.cutOff(s.b);

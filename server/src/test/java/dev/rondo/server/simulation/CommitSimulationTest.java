@@ -129,7 +129,7 @@ final class CommitSimulationTest {
       String x = s.keyOf(s.b);
       String y = s.keyOf(s.c);
       CompletableFuture<Answer> paid =
-          s.untilCommitted(s.a, "SCRIPTPAY %s r %s 10".formatted(x, y)).get(0);
+          s.untilCommitted(s.a, "SCRIPTPAY %s r %s 10".formatted(x, y)).getFirst();
       s.a.pause();
       s.cutOff(s.a);
       assertThat(s.reply(s.b, "MGET %s %s0", x, y)).isEqualTo("-10, 10");
@@ -481,7 +481,7 @@ final class CommitSimulationTest {
 
       s.endFaults();
       s.until("A holds its key", () -> s.a.node().state().leads(CommitScene.key(own).slot()));
-      var unused = s.begin(s.a, "MSET %s 2 %s 2 %s 2".formatted(present, absent, own));
+      var _ = s.begin(s.a, "MSET %s 2 %s 2 %s 2".formatted(present, absent, own));
       s.untilIntent(absent);
       s.a.crash();
       assertThat(

@@ -55,7 +55,7 @@ final class CopySimulationTest {
           SimCluster.of(simulation, nodes).slowPercent(20).sloppy(false).fixedShares().formed();
       await(push(SOURCE, items));
       simulation.runFor(Duration.ofMillis(500));
-      cluster.network.addTap((from, to, connectionClass, message) -> {
+      cluster.network.addTap((_, _, _, message) -> {
         if (message instanceof WriteMessages.Write
             || message instanceof WriteMessages.Batch
             || message instanceof ReadMessages.ReadReply
@@ -104,7 +104,7 @@ final class CopySimulationTest {
   }
 
   private static Update<Boolean> pushing(List<String> values) {
-    return (current, now) -> {
+    return (current, _) -> {
       byte[] position =
           current != null && current.elements() instanceof MapElements list
               ? list.key(list.size() - 1)
@@ -122,9 +122,8 @@ final class CopySimulationTest {
     Transaction<Boolean> work =
         view -> {
           Entry source = Objects.requireNonNull(view.read(from));
-          view.update(
-              to, Update.ofVersion((current, now) -> Change.adopt(true, source, Entry.NO_EXPIRY)));
-          return view.update(from, Update.ofVersion((current, now) -> Change.delete(true)));
+          view.update(to, Update.ofVersion((_, _) -> Change.adopt(true, source, Entry.NO_EXPIRY)));
+          return view.update(from, Update.ofVersion((_, _) -> Change.delete(true)));
         };
     return begin(done ->
         at.node()

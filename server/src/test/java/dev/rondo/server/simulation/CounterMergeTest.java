@@ -281,7 +281,7 @@ final class CounterMergeTest {
     Region next = new Region(1);
     try (LoneLeaseholder node = next.node) {
       east.run("INCRBY @ 10");
-      node.merge(key, east.unsent.get(0));
+      node.merge(key, east.unsent.getFirst());
       east.run("INCRBY @ 5");
       east.sendTo(west);
       west.run(inWest);

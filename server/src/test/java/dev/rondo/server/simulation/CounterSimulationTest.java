@@ -87,7 +87,7 @@ final class CounterSimulationTest {
   /** Runs commands that semicolons separate, and returns the last reply. */
   private static String ask(SimCluster cluster, String region, Level level, String commands) {
     List<String> lines = List.of(commands.replace("@", SimMember.COUNTER).split("; ", -1));
-    Answer answer = cluster.ask(cluster.in(region).get(0), level, lines);
+    Answer answer = cluster.ask(cluster.in(region).getFirst(), level, lines);
     assertThat(answer.isDone()).as("%.60s: %s", commands, answer).isTrue();
     return answer.text();
   }
@@ -200,12 +200,12 @@ final class CounterSimulationTest {
 
     void run(Level level) {
       String one = (add + 1).replace("@", SimMember.COUNTER);
-      SimMember east = cluster.in("east").get(0);
-      SimClient client = new SimClient(cluster, node -> true);
+      SimMember east = cluster.in("east").getFirst();
+      SimClient client = new SimClient(cluster, _ -> true);
       for (int i = 0; i < INCREMENTS; i++) {
         client.after(
             Duration.ofMillis(40 + i),
-            () -> sent.add(SimClient.send(cluster, east, LOCAL, one, ended -> {})));
+            () -> sent.add(SimClient.send(cluster, east, LOCAL, one, _ -> {})));
       }
       cluster.simulation.runFor(Duration.ofMillis(90));
       ask(cluster, "west", level, reset);

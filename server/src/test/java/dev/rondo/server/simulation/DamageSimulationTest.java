@@ -47,7 +47,7 @@ final class DamageSimulationTest {
         Seeds.count(1),
         simulation -> {
           SimCluster cluster = SimCluster.of(simulation, 3).repair(NEVER).fixedShares().formed();
-          SimMember first = cluster.members.get(0);
+          SimMember first = cluster.members.getFirst();
           List<Key> keys =
               SimClient.keys("k", 100).stream()
                   .map(name -> new Key(0, name.getBytes(UTF_8)))
@@ -161,7 +161,7 @@ final class DamageSimulationTest {
         copies.add(member.applied(key));
       }
     }
-    Entry first = copies.get(0);
+    Entry first = copies.getFirst();
     boolean agree =
         first != null
             && copies.stream()

@@ -41,7 +41,7 @@ final class DegradedRegionSimulationTest {
         Seeds.count(1, 4),
         simulation -> {
           SimCluster cluster = twoRegions(simulation);
-          SimMember east = cluster.in("east").get(0);
+          SimMember east = cluster.in("east").getFirst();
           List<SimMember> west = cluster.in("west");
           west.subList(1, 3).forEach(cluster::lose);
           simulation.runFor(Duration.ofSeconds(3));
@@ -49,7 +49,7 @@ final class DegradedRegionSimulationTest {
 
           west.subList(1, 3).forEach(lost -> cluster.forget(east, lost));
 
-          await(cluster, west.get(0), "GET k", "v");
+          await(cluster, west.getFirst(), "GET k", "v");
         });
   }
 

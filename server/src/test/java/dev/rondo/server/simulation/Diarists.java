@@ -79,7 +79,7 @@ final class Diarists {
   /** Begins to write and to read. */
   Diarists(SimCluster cluster, ReportedLags lags, BooleanSupplier mayHaveLostKeys) {
     this.cluster = cluster;
-    this.client = new SimClient(cluster, cluster.simulation.randomFor("diarists"), node -> true);
+    this.client = new SimClient(cluster, cluster.simulation.randomFor("diarists"), _ -> true);
     this.lags = lags;
     this.mayHaveLostKeys = mayHaveLostKeys;
     for (String region : cluster.centres()) {

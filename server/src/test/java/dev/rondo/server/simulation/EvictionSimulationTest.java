@@ -45,7 +45,7 @@ final class EvictionSimulationTest {
   @Test
   void leaseholderEvictsKeysWithATtlFromAllReplicas() {
     play(scene -> {
-      String kept = scene.keys.get(0);
+      String kept = scene.keys.getFirst();
       assertThat(scene.ask("PERSIST " + kept)).isEqualTo("1");
 
       scene.full.eviction().limit(1, EvictionPolicy.VOLATILE_LRU);

@@ -104,7 +104,7 @@ final class ExpiryEvents {
   }
 
   private void tick(SimMember member, Runnable task) {
-    var unused =
+    var _ =
         member
             .machine
             .scheduler()

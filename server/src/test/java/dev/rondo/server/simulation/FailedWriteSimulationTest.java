@@ -100,7 +100,7 @@ final class FailedWriteSimulationTest {
       at.connect(Witness.NONE, Level.Named.QUORUM).send(List.of(line), answers::add);
       return () -> {
         simulation.runUntil("it ends", Duration.ofSeconds(3), () -> !answers.isEmpty());
-        return answers.get(0).text();
+        return answers.getFirst().text();
       };
     }
 
@@ -164,7 +164,7 @@ final class FailedWriteSimulationTest {
       s.a.receive(
           s.b.id(),
           new RepairMessages.RepairRow(1, s.a.node().state().epoch(), 0, ONE, row),
-          reply -> {});
+          _ -> {});
       s.pass(10);
 
       assertThat(s.reply(s.a, "GET {k}1")).isEqualTo("2");

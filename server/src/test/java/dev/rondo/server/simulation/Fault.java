@@ -106,9 +106,9 @@ enum Fault {
    */
   void inject(
       SimCluster cluster, List<SimMember> harmed, RandomGenerator random, Consumer<Runnable> end) {
-    SimMember node = harmed.get(0);
+    SimMember node = harmed.getFirst();
     SimNode one = node.machine;
-    SimNode other = harmed.get(harmed.size() - 1).machine;
+    SimNode other = harmed.getLast().machine;
     SimNetwork network = cluster.network;
     BiConsumer<Runnable, Runnable> lasting =
         (begin, ending) -> {
@@ -148,8 +148,8 @@ enum Fault {
       case PARTITION ->
           cut.accept(() -> network.isolate(harmed.stream().map(each -> each.machine).toList()));
       case SEVER -> cut.accept(() -> sever(network, one, other));
-      case MUTE -> cut.accept(() -> network.drop((from, to, message) -> from == one));
-      case DEAFEN -> cut.accept(() -> network.drop((from, to, message) -> to == one));
+      case MUTE -> cut.accept(() -> network.drop((from, _, _) -> from == one));
+      case DEAFEN -> cut.accept(() -> network.drop((_, to, _) -> to == one));
       case DELAY -> degrade.accept(other, SLOW);
       case DROP -> cluster.present().forEach(to -> degrade.accept(to.machine, LOSSY));
       case BREAK_CONNECTION -> network.breakConnections(one, other);
@@ -181,7 +181,7 @@ enum Fault {
       if (!cluster.left.contains(node)) {
         node.crash();
         long nanos = Duration.ofMillis(1 + random.nextInt(1000)).toNanos();
-        var unused = cluster.simulation.after(nanos, "a restart", () -> cluster.startIfDown(node));
+        var _ = cluster.simulation.after(nanos, "a restart", () -> cluster.startIfDown(node));
       }
     }
   }
@@ -197,7 +197,7 @@ enum Fault {
   private static void sever(SimNetwork network, SimNode one, SimNode other) {
     List<NodeId> ends = List.of(one.id(), other.id());
     network.cut(one, other);
-    network.drop((from, to, message) ->
+    network.drop((from, _, message) ->
         message instanceof RelayMessages.Relay relay
             ? ends.contains(relay.from()) && ends.contains(relay.to())
             : message instanceof Message.Gossip && from == one);

@@ -74,7 +74,7 @@ final class FaultInjector {
             .formed();
     this.network = cluster.network;
     this.preferenceList = ring().preferenceList(Slots.of(SimCommand.bytes("" + simulation.seed())));
-    String firstCentre = withId(preferenceList.get(0)).dataCentre();
+    String firstCentre = withId(preferenceList.getFirst()).dataCentre();
     this.byLetter =
         Stream.concat(preferenceList.stream().map(this::withId), cluster.members.stream())
             .distinct()
@@ -138,7 +138,7 @@ final class FaultInjector {
     }
     List<SimMember> harmed = new ArrayList<>();
     step.nodes().chars().forEach(letter -> harmed.add(node((char) letter)));
-    SimMember first = harmed.get(0);
+    SimMember first = harmed.getFirst();
     switch (step.kind()) {
       case CALM, FLUSH -> {}
       case RESTORE -> {
@@ -147,7 +147,7 @@ final class FaultInjector {
         Objects.requireNonNull(snapshots.get(first)).run();
       }
       case PURGE -> repairAfter(SETTLE_AGE_MILLIS + 500);
-      default -> step.kind().inject(cluster, harmed, random, end -> {}); // a later step ends all
+      default -> step.kind().inject(cluster, harmed, random, _ -> {}); // a later step ends all
     }
     if (step.losesData()) {
       first.start();
@@ -159,7 +159,7 @@ final class FaultInjector {
   }
 
   private void repairAfter(int millis) {
-    var unused =
+    var _ =
         cluster.simulation.after(
             Duration.ofMillis(millis).toNanos(),
             "repair",

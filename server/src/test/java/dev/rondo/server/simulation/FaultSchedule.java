@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 record FaultSchedule(List<Step> steps) {
   private static final int STORM_STEPS = 8;
   private static final int MAX_STORM_MILLIS = 3000;
-  private static final Step END = Fault.CALM.of("A").get(0);
+  private static final Step END = Fault.CALM.of("A").getFirst();
 
   /** All sequences of so many faults. */
   static List<FaultSchedule> all(List<Step> faults, int shortest, int longest) {

@@ -72,7 +72,7 @@ final class Faults {
   }
 
   private void later(long millis, Runnable what) {
-    var unused = simulation.after(TimeUnit.MILLISECONDS.toNanos(millis), "fault", what);
+    var _ = simulation.after(TimeUnit.MILLISECONDS.toNanos(millis), "fault", what);
   }
 
   /** Some short, some long. */
@@ -98,7 +98,7 @@ final class Faults {
     List<SimMember> harmed = shuffled.subList(0, isOfOne ? 1 : size);
     String id = "f" + storm + "." + faults++;
     if (!simulation.schedule().plays(id, harm.describe(harmed))) {
-      var unused = length(); // so that the later faults stay the same
+      var _ = length(); // so that the later faults stay the same
       return;
     }
     harm.inject(

@@ -95,14 +95,14 @@ final class FlushSimulationTest {
     /** Lets the flush reach only some nodes, whose confirmations are lost. */
     void interruptFlush(SimMember... reached) {
       CompletableFuture<Boolean> isSent = new CompletableFuture<>();
-      cluster.network.drop((from, to, message) -> {
+      cluster.network.drop((_, to, message) -> {
         if (message instanceof FlushMessages.ApplyFlush) {
           isSent.complete(true);
           return List.of(reached).stream().noneMatch(member -> member.machine == to);
         }
         return isSent.isDone() && message instanceof FlushMessages.FlushState;
       });
-      a.connect(Witness.NONE, Level.Named.QUORUM).send(List.of("FLUSHALL"), answer -> {});
+      a.connect(Witness.NONE, Level.Named.QUORUM).send(List.of("FLUSHALL"), _ -> {});
       simulation.runUntil("the flush is applied", Duration.ofSeconds(1), isSent::isDone);
       pass(30);
       cluster.network.heal();
@@ -214,7 +214,7 @@ final class FlushSimulationTest {
   @Test
   void flushThatMeetsAHangingNodeDoesNothing() {
     play(scene -> {
-      scene.cluster.network.drop((from, to, message) ->
+      scene.cluster.network.drop((_, to, message) ->
           message instanceof FlushMessages.HoldForFlush && to == scene.c.machine);
 
       assertThat(scene.ask(scene.a, "FLUSHALL")).startsWith("CLUSTERDOWN");

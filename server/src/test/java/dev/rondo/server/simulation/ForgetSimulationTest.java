@@ -152,7 +152,7 @@ final class ForgetSimulationTest {
           CommitScene s = new CommitScene(simulation, 4, 3);
           String x = s.keyOf(s.a);
           String y = s.keyOf(s.b);
-          var unused = s.untilCommitted(s.a, "MSET %s 1 %s 1".formatted(x, y));
+          var _ = s.untilCommitted(s.a, "MSET %s 1 %s 1".formatted(x, y));
           s.cluster.lose(s.a);
 
           s.cluster.forget(s.b, s.a);
@@ -176,7 +176,7 @@ final class ForgetSimulationTest {
           String name = cluster.keyOf(lost, "k");
           cluster.awaitTime();
           cluster.network.drop(
-              (from, to, message) -> from.equals(lost.machine) && to.equals(lagging.machine));
+              (from, to, _) -> from.equals(lost.machine) && to.equals(lagging.machine));
           assertThat(cluster.ask(lost, "HSET " + name + " user ada").text()).isEqualTo("1");
           cluster.lose(lost);
 
@@ -239,7 +239,7 @@ final class ForgetSimulationTest {
           List<String> sessions = sessionsOf(cluster, lost);
           String name = cluster.keyOf(lost, "k");
           lost.vanish();
-          cluster.network.drop((from, to, message) -> message instanceof RingMessages.FetchRows);
+          cluster.network.drop((_, _, message) -> message instanceof RingMessages.FetchRows);
           cluster.forget(first, lost);
           await(cluster, first, isIn(Phase.MOVE));
 
@@ -255,7 +255,7 @@ final class ForgetSimulationTest {
 
           for (int starts = 0; starts < 2; starts++) {
             cluster.simulation.runUntil("it has left", LIMIT, () -> hasLeft(lost));
-            assertThat(lost.applied(key(sessions.get(0)))).isNotNull();
+            assertThat(lost.applied(key(sessions.getFirst()))).isNotNull();
             lost.crash();
             lost.start();
           }

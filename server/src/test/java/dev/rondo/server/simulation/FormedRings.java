@@ -68,7 +68,6 @@ final class FormedRings {
             .toList();
     return RINGS.computeIfAbsent(
         new Layout(nodes, cluster.replicas),
-        layout ->
-            RingCodec.encode(new TokenAllocator(new NodeId(1)).create(nodes, cluster.replicas)));
+        _ -> RingCodec.encode(new TokenAllocator(new NodeId(1)).create(nodes, cluster.replicas)));
   }
 }

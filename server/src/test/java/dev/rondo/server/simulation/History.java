@@ -64,7 +64,7 @@ final class History {
   private final Set<Event> events = new HashSet<>();
   private final Set<Key> onlyRepair = new HashSet<>();
   private final CollectionHistory collections = new CollectionHistory();
-  private RowObserver observer = (node, key, row) -> {};
+  private RowObserver observer = (_, _, _) -> {};
   private long applying;
   private Change.@Nullable Effect effect;
 
@@ -101,14 +101,14 @@ final class History {
     Operation operation = new Operation(command, at, simulation.nowNanos());
     operations.put(command.id(), operation);
     inOrder.add(operation);
-    byKey.computeIfAbsent(command.key(), key -> new ArrayList<>()).add(operation);
+    byKey.computeIfAbsent(command.key(), _ -> new ArrayList<>()).add(operation);
     expectAnswer(operation);
     return operation;
   }
 
   private void expectAnswer(Operation operation) {
     long askedNanos = simulation.nowNanos();
-    var unused =
+    var _ =
         simulation.after(
             ANSWER_WITHIN.toNanos(),
             "deadline",
@@ -175,7 +175,7 @@ final class History {
       return;
     }
     operation.wrote(dot, before);
-    writes.computeIfAbsent(key, first -> new ArrayList<>()).add(operation);
+    writes.computeIfAbsent(key, _ -> new ArrayList<>()).add(operation);
     collections.add(key, dot, before, itsEffect);
     if (!events.add(new Event(key, dot.actor(), dot.counter()))) {
       throw new AssertionError(
@@ -308,7 +308,7 @@ final class History {
     for (Operation operation : inOrder) {
       if (operation.outcome() != Answer.Outcome.REFUSED) {
         calls
-            .computeIfAbsent(operation.command.key(), key -> new ArrayList<>())
+            .computeIfAbsent(operation.command.key(), _ -> new ArrayList<>())
             .add(operation.asCall());
       }
     }
@@ -353,7 +353,7 @@ final class History {
     for (Key key : keys()) {
       if (!isOnlyForRepair(key)) {
         List<Entry> copies = cluster.copies(key);
-        if (copies.stream().anyMatch(copy -> !SimCluster.same(copy, copies.get(0)))) {
+        if (copies.stream().anyMatch(copy -> !SimCluster.same(copy, copies.getFirst()))) {
           throw new AssertionError("replicas of %s differ: %s".formatted(key, copies));
         }
       }

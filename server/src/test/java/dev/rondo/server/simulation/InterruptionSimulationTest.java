@@ -72,7 +72,7 @@ final class InterruptionSimulationTest {
           cluster.network.cut(asked.machine, cluster.member(2).machine);
 
           SimCommand command = new SimCommand(1, Kind.GET_AND_SET, key, "v", Level.Named.QUORUM);
-          Operation write = SimClient.send(cluster, asked, command, ended -> {});
+          Operation write = SimClient.send(cluster, asked, command, _ -> {});
 
           simulation.runUntil(
               "it ends", Duration.ofSeconds(5), () -> write.outcome() != Answer.Outcome.UNDER_WAY);
@@ -160,7 +160,7 @@ final class InterruptionSimulationTest {
         long id = cluster.simulation.nowNanos() / 1000 + writes.size(); // unique in a simulation
         Key key = new Key(0, SimCommand.bytes("k" + id));
         SimCommand command = new SimCommand(id, Kind.SET_NX, key, "v", level);
-        Operation write = SimClient.send(cluster, member, command, ended -> {});
+        Operation write = SimClient.send(cluster, member, command, _ -> {});
         writes.add(write);
       }
       cluster.simulation.runFor(PAUSE);

@@ -66,9 +66,9 @@ final class KeyLockSimulationTest {
     /** Lets something happen right after a node has sent its next message of a kind. */
     void afterNext(SimMember from, Class<? extends Message> kind, Runnable what) {
       AtomicBoolean isOver = new AtomicBoolean();
-      cluster.network.addTap((sender, to, connectionClass, message) -> {
+      cluster.network.addTap((sender, _, _, message) -> {
         if (sender.equals(from.machine) && kind.isInstance(message) && !isOver.getAndSet(true)) {
-          var unused = cluster.simulation.after(0, "the moment", what);
+          var _ = cluster.simulation.after(0, "the moment", what);
         }
       });
     }
@@ -364,7 +364,7 @@ final class KeyLockSimulationTest {
       Duration far = Duration.ofMillis(20);
       s.cluster.network.setQuality(s.a.machine, s.b.machine, new LinkQuality(far, far, 0, 0));
       CompletableFuture<Answer> taken = s.begin(s.c, "BLPOP " + queue + " 0");
-      CompletableFuture<Answer> read = taken.thenCompose(id -> s.begin(s.c, "GET " + job));
+      CompletableFuture<Answer> read = taken.thenCompose(_ -> s.begin(s.c, "GET " + job));
       s.await(s.begin(s.a, "SET " + job + " data", "RPUSH " + queue + " id"));
 
       assertThat(s.await(read).text()).isEqualTo("data");

@@ -112,7 +112,7 @@ final class LargeTransactionSimulationTest {
       CommitScene s, SimConnection client, RandomGenerator random) {
     String transfer =
         "MULTI; DECR k%d; INCR k%d; EXEC".formatted(random.nextInt(KEYS), random.nextInt(KEYS));
-    var unused = s.begin(client, transfer).thenRun(() -> keepTransferring(s, client, random));
+    var _ = s.begin(client, transfer).thenRun(() -> keepTransferring(s, client, random));
   }
 
   /**

@@ -43,7 +43,7 @@ final class LateReadSimulationTest {
           SimMember leaseholder = cluster.member(0);
           String name = storedKey(cluster, leaseholder);
           AtomicInteger hedges = new AtomicInteger();
-          cluster.network.drop((from, to, message) ->
+          cluster.network.drop((_, _, message) ->
               message instanceof ReadMessages.Read && hedges.incrementAndGet() > 0);
           leaseholder.throttle(Duration.ofMillis(200));
           assertThat(cluster.ask(cluster.member(1), "GET " + name).text()).isEqualTo(VALUE);

@@ -59,7 +59,7 @@ final class LeaseScene {
 
   Operation begin(SimMember at, Kind kind, String value) {
     SimCommand command = new SimCommand(++commands, kind, KEY, value, level);
-    return SimClient.send(cluster, at, command, ended -> {});
+    return SimClient.send(cluster, at, command, _ -> {});
   }
 
   Operation ended(SimMember at, Kind kind, String value) {

@@ -153,7 +153,7 @@ final class LeaseSimulationTest {
     play(
         3,
         s -> {
-          s.cluster.network.addTap((from, to, connectionClass, message) -> {
+          s.cluster.network.addTap((_, _, _, message) -> {
             if (message instanceof WriteMessages.Batch batch) {
               assertThat(BatchCodec.decode(batch))
                   .noneMatch(item -> item.lease() == WriteMessages.Write.WITHOUT_LEASE);

@@ -292,7 +292,7 @@ final class LeasedRequestSimulationTest {
         s -> {
           s.pass(12_000); // until no lease changes any more
           List<Message> attempts = new ArrayList<>();
-          s.cluster.network.addTap((from, to, connectionClass, message) -> {
+          s.cluster.network.addTap((_, _, _, message) -> {
             if (message instanceof ForwardMessages.ForwardBatch) {
               attempts.add(message);
             }
@@ -301,7 +301,7 @@ final class LeasedRequestSimulationTest {
           Operation write = s.begin(s.c, Kind.SET, "2");
           s.simulation.runUntil("it is repeated", LONG_ENOUGH, write::isDone);
           s.done(s.a, Kind.SET, "3");
-          s.a.receive(s.c.id(), attempts.get(0), reply -> {});
+          s.a.receive(s.c.id(), attempts.getFirst(), _ -> {});
           s.pass(100);
           assertThat(s.get(s.a)).isEqualTo("3");
         });

@@ -83,7 +83,7 @@ final class LoneLeaseholder implements WritePermit, AutoCloseable {
     replica
         .generations()
         .sumCountersOf(key -> SimCommand.text(key.bytes()).contains(SimMember.COUNTER));
-    replica.generations().finalDeletionOf(key -> isFinal);
+    replica.generations().finalDeletionOf(_ -> isFinal);
   }
 
   private Keyspace leased(Replica copies) {

@@ -46,7 +46,7 @@ final class LongRequests {
   }
 
   private void watch(Message.Timed request, NodeAddress to, long lostBefore) {
-    var unused = machine.scheduler().schedule(SILENCE_MILLIS, () -> check(request, to, lostBefore));
+    var _ = machine.scheduler().schedule(SILENCE_MILLIS, () -> check(request, to, lostBefore));
   }
 
   private void check(Message.Timed request, NodeAddress to, long lostBefore) {

@@ -38,7 +38,7 @@ final class ManyKeysSimulationTest {
     scenes(s -> {
       Pattern name = Pattern.compile("session:");
       LongSummaryStatistics keys = new LongSummaryStatistics();
-      s.cluster.network.addTap((from, to, connectionClass, message) -> {
+      s.cluster.network.addTap((_, _, _, message) -> {
         if (message instanceof ForwardMessages.ForwardBatch batch) {
           for (byte[] request : batch.commands()) {
             keys.accept(name.matcher(SimCommand.text(request)).results().count());
@@ -140,9 +140,9 @@ final class ManyKeysSimulationTest {
     scenes(s -> {
       String line = "MSET " + forKeys("k%d 1");
       if (isCommitted) {
-        var unused = s.untilCommitted(s.a, line);
+        var _ = s.untilCommitted(s.a, line);
       } else {
-        var unused = s.begin(s.a, line);
+        var _ = s.begin(s.a, line);
         s.untilIntent("k" + (KEYS / 2));
       }
       s.a.crash();

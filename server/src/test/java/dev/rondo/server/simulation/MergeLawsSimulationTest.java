@@ -87,7 +87,7 @@ final class MergeLawsSimulationTest {
                 "k",
                 history -> history.play(false),
                 (world, history) -> {
-                  Entry merged = world.regions().get(0).row(history.key);
+                  Entry merged = world.regions().getFirst().row(history.key);
                   checkAnyOrder(world, history);
                   assertThat(merged.version().isContested()).as("contested").isFalse();
                   checkTtl(history, merged);
@@ -107,7 +107,7 @@ final class MergeLawsSimulationTest {
                 (world, history) -> {
                   world.regions().forEach(region -> region.sweep(history.key));
                   checkRegionsAgree(world, history);
-                  checkLastCreation(world, history, world.regions().get(0).row(history.key));
+                  checkLastCreation(world, history, world.regions().getFirst().row(history.key));
                 }));
   }
 
@@ -123,7 +123,7 @@ final class MergeLawsSimulationTest {
                 (world, history) -> {
                   checkAnyOrder(world, history);
                   checkTotal(world, history);
-                  checkTtl(history, world.regions().get(0).row(history.key));
+                  checkTtl(history, world.regions().getFirst().row(history.key));
                 }));
   }
 
@@ -164,14 +164,14 @@ final class MergeLawsSimulationTest {
   private static long totalOf(World world, RegionalHistory history) {
     boolean isHash = history.writes.stream().anyMatch(write -> write.command().startsWith("H"));
     String total =
-        world.regions().get(0).ask((isHash ? "HGET %s a" : "GET %s").formatted(history.key));
+        world.regions().getFirst().ask((isHash ? "HGET %s a" : "GET %s").formatted(history.key));
     return total.equals(Answer.NIL) ? 0 : Long.parseLong(total);
   }
 
   /** An increment must count if its own region has renewed it, and may if all together have. */
   private static void checkWindow(World world, RegionalHistory history) {
     long counted = totalOf(world, history);
-    long possible = renewed(world, history, write -> true);
+    long possible = renewed(world, history, _ -> true);
     assertThat(counted & ~possible).as("increments in %d that have expired", counted).isZero();
     for (int i = 0; i < world.regions().size(); i++) {
       int region = i;
@@ -223,7 +223,7 @@ final class MergeLawsSimulationTest {
 
   private static void checkAnyOrder(World world, RegionalHistory history) {
     checkRegionsAgree(world, history);
-    String merged = describe(world.regions().get(0).row(history.key));
+    String merged = describe(world.regions().getFirst().row(history.key));
     for (int order = 0; order < 3; order++) {
       assertThat(describe(mergedInAnyOrder(history, world.random()))).isEqualTo(merged);
     }
@@ -246,7 +246,7 @@ final class MergeLawsSimulationTest {
       Entry other = rows.remove(random.nextInt(rows.size()));
       rows.add(random.nextBoolean() ? one.merge(other) : mergedInRanges(one, other));
     }
-    return rows.get(0);
+    return rows.getFirst();
   }
 
   /** Merges as large collections do. */
@@ -331,7 +331,7 @@ final class MergeLawsSimulationTest {
 
   /** A key that is created without a TTL after all others have expired stays. */
   private static void checkLastCreation(World world, RegionalHistory history, Entry merged) {
-    Write last = history.writes.get(history.writes.size() - 1);
+    Write last = history.writes.getLast();
     if (last.creates()
         && last.row().endMillis() == Entry.NO_EXPIRY
         && history.writes.stream()
@@ -353,7 +353,7 @@ final class MergeLawsSimulationTest {
     forEachValue(
         elements,
         "",
-        (name, element) ->
+        (_, element) ->
             IntStream.range(0, element.siblings()).mapToObj(element::dot).forEach(dots::add));
     return dots;
   }

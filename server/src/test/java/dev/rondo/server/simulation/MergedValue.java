@@ -28,7 +28,7 @@ final class MergedValue {
   }
 
   private @Nullable String mistake() {
-    Map<String, String> merged = shownBy(requests.get(requests.size() - 1));
+    Map<String, String> merged = shownBy(requests.getLast());
     for (Map.Entry<String, String> element : merged.entrySet()) {
       if (requests.stream().noneMatch(any -> writtenBy(any).entrySet().contains(element))) {
         return "no client has written " + element;
@@ -95,7 +95,7 @@ final class MergedValue {
       String command, List<String> words, String ofString, String ofPairs, String ofItems) {
     Map<String, String> elements = new HashMap<>();
     if (command.equals(ofString)) {
-      elements.put("", words.get(0));
+      elements.put("", words.getFirst());
     } else if (command.equals(ofPairs)) {
       for (int i = 0; i < words.size(); i += 2) {
         elements.put(words.get(i), words.get(i + 1));

@@ -68,7 +68,7 @@ final class MixedLevels {
    */
   MixedLevels(SimCluster cluster, BooleanSupplier mayHaveLostKeys) {
     this.cluster = cluster;
-    this.client = new SimClient(cluster, cluster.simulation.randomFor("mixed levels"), any -> true);
+    this.client = new SimClient(cluster, cluster.simulation.randomFor("mixed levels"), _ -> true);
     this.mayHaveLostKeys = mayHaveLostKeys;
     if (cluster.centres().size() > 1 && cluster.level != Level.Named.SERIAL) {
       playNext();
@@ -108,7 +108,7 @@ final class MixedLevels {
 
   private void send(SimMember at, Level level, String line, Consumer<Exchange> whenDone) {
     if (at.takesClients()) {
-      var unused =
+      var _ =
           SimClient.send(
               cluster,
               at,

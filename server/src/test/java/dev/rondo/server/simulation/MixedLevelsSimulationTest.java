@@ -48,9 +48,9 @@ final class MixedLevelsSimulationTest {
                   .sloppy(nodes > 6)
                   .fixedShares()
                   .build());
-      this.east = cluster.in("east").get(0);
+      this.east = cluster.in("east").getFirst();
       this.otherEast = cluster.in("east").get(nodes / 2 - 1);
-      this.west = cluster.in("west").get(0);
+      this.west = cluster.in("west").getFirst();
       simulation.runFor(Duration.ofSeconds(3));
     }
 
@@ -60,7 +60,7 @@ final class MixedLevelsSimulationTest {
     }
 
     Exchange begin(SimMember at, Level level, String line) {
-      return SimClient.send(cluster, at, level, line.replace(";", Model.THEN), ended -> {});
+      return SimClient.send(cluster, at, level, line.replace(";", Model.THEN), _ -> {});
     }
 
     String reply(Exchange exchange) {
@@ -78,7 +78,7 @@ final class MixedLevelsSimulationTest {
 
     /** As with a long backlog, a region's writes do not arrive in the other one. */
     void stopStreamFrom(String region) {
-      cluster.network.drop((from, to, message) ->
+      cluster.network.drop((from, _, message) ->
           message instanceof RegionMessages.Import
               && cluster.in(region).stream().anyMatch(node -> node.machine.equals(from)));
     }
@@ -90,7 +90,7 @@ final class MixedLevelsSimulationTest {
               .filter(node -> node.node().state().scopeOf(LOCAL).leads(CommitScene.key(key).slot()))
               .findAny()
               .orElseThrow();
-      cluster.network.drop((from, to, message) ->
+      cluster.network.drop((_, to, message) ->
           to.equals(holder.machine)
               && (message instanceof WriteMessages.Batch
                   || message instanceof WriteMessages.Write));
@@ -180,7 +180,7 @@ final class MixedLevelsSimulationTest {
           .send(List.of("MGET %s %<sx".formatted(key)), answers::add);
 
       scene.until("the reply", () -> !answers.isEmpty());
-      assertThat(answers.get(0).text()).isEqualTo("v, (nil)");
+      assertThat(answers.getFirst().text()).isEqualTo("v, (nil)");
     });
   }
 
@@ -190,7 +190,7 @@ final class MixedLevelsSimulationTest {
       String key = scene.keyOf(scene.east);
       scene.stopStreamFrom("west");
       // other eastern replicas answer the read, so its repair misses the leaseholder
-      scene.cluster.network.drop((from, to, message) ->
+      scene.cluster.network.drop((_, to, message) ->
           message instanceof ReadMessages.Read && to.equals(scene.east.machine));
       scene.reply(scene.east, EACH, "SADD " + key + " a");
       scene.begin(scene.east, EACH, "MULTI;SADD %s b;SET %<sx v;EXEC".formatted(key));

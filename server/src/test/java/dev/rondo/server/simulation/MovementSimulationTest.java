@@ -207,7 +207,7 @@ final class MovementSimulationTest {
       if (key.toString().startsWith("0/lock")) {
         assertThat(won).as("winners of %s", key).isEqualTo(1);
       } else if (done > 0) {
-        Entry copy = cluster.copies(key).get(0);
+        Entry copy = cluster.copies(key).getFirst();
         assertThat(answers).as("answers of %s", key).hasSize(done);
         assertThat(copy).isNotNull();
         assertThat(SimCommand.text(copy.stringValue())).isEqualTo(Integer.toString(done));
@@ -378,7 +378,7 @@ final class MovementSimulationTest {
                 "SET " + name + " " + "v".repeat(random.nextInt(4) == 0 ? 5 : 2000));
           }
           AtomicInteger bodyBytes = new AtomicInteger();
-          cluster.network.addTap((from, to, connectionClass, message) -> {
+          cluster.network.addTap((_, _, _, message) -> {
             if (message instanceof RingMessages.FetchBodiesReply chunk
                 && bodyBytes.getAndAdd(chunk.rows().length) == 0) {
               Workload.start(cluster, mixed(), Duration.ofSeconds(2));
@@ -418,8 +418,7 @@ final class MovementSimulationTest {
           }
           simulation.runFor(Duration.ofSeconds(3));
           Set<Class<?>> sent = new HashSet<>();
-          cluster.network.addTap(
-              (from, to, connectionClass, message) -> sent.add(message.getClass()));
+          cluster.network.addTap((_, _, _, message) -> sent.add(message.getClass()));
 
           SimMember fresh = cluster.add();
           fresh.start();
@@ -446,7 +445,7 @@ final class MovementSimulationTest {
           Key key = new Key(0, SimCommand.bytes(name));
           cluster.awaitTime();
           cluster.network.drop(
-              (from, to, message) -> from.equals(lost.machine) && to.equals(lagging.machine));
+              (from, to, _) -> from.equals(lost.machine) && to.equals(lagging.machine));
           assertThat(cluster.ask(lost, "SET " + name + " v").text()).isEqualTo("OK");
           cluster.lose(lost);
           SimMember fresh = cluster.add();
@@ -493,7 +492,7 @@ final class MovementSimulationTest {
             killed.start();
           }
           cluster.awaitService(MOVED_WITHIN);
-          Ring ring = cluster.present().get(0).node().ring();
+          Ring ring = cluster.present().getFirst().node().ring();
           assertThat(ring != null && ring.contains(fresh.id())).isTrue();
           cluster.runOut(Duration.ofSeconds(15));
           cluster.heal();

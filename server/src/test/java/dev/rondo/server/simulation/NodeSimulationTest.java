@@ -291,7 +291,7 @@ final class NodeSimulationTest {
       if (key.toString().startsWith("0/lock")) {
         assertThat(won).as("winners of %s", key).isEqualTo(1);
       } else {
-        Entry copy = cluster.copies(key).get(0);
+        Entry copy = cluster.copies(key).getFirst();
         assertThat(answers).as("answers of %s", key).hasSize(done);
         assertThat(copy).isNotNull();
         assertThat(SimCommand.text(copy.stringValue())).isEqualTo(Integer.toString(done));
@@ -449,7 +449,8 @@ final class NodeSimulationTest {
           SimMember survivor = cluster.member(random.nextInt(3));
           List<SimMember> gone =
               cluster.members.stream().filter(member -> member != survivor).toList();
-          assertThat(survivor.node().admin().forget(gone.get(0).id())).isEqualTo(ForgetResult.LIVE);
+          assertThat(survivor.node().admin().forget(gone.getFirst().id()))
+              .isEqualTo(ForgetResult.LIVE);
           gone.forEach(SimMember::vanish);
           gone.forEach(member -> member.disk.wipe());
           if (random.nextBoolean()) {
@@ -501,7 +502,7 @@ final class NodeSimulationTest {
           gone.vanish();
           cluster.left.add(gone);
           simulation.runFor(Duration.ofSeconds(5));
-          SimMember teller = cluster.running().get(0);
+          SimMember teller = cluster.running().getFirst();
           assertThat(teller.node().admin().forget(gone.id())).isEqualTo(ForgetResult.DONE);
           simulation.runFor(Duration.ofSeconds(12));
           for (SimMember member : cluster.running()) {

@@ -99,8 +99,7 @@ final class OrderCheck {
         }
       }
       checkSees(use, writes, position);
-      use.seen()
-          .forEach((key, write) -> require(write < position, use, "sees a later write", write));
+      use.seen().forEach((_, write) -> require(write < position, use, "sees a later write", write));
       use.written.forEach(key -> writes.put(key, position));
       implied.add(writes);
     }

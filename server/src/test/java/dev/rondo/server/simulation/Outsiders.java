@@ -40,7 +40,7 @@ final class Outsiders {
    */
   void growFromOneNode() {
     SimMember single = cluster.member(random.nextInt(cluster.members.size()));
-    single.runAlone(newKeys(single), metadata -> {});
+    single.runAlone(newKeys(single), _ -> {});
     for (SimMember node : cluster.members) {
       later(random.nextInt(random.nextBoolean() ? 300 : 12_000), () -> cluster.startIfDown(node));
     }
@@ -59,7 +59,7 @@ final class Outsiders {
       cluster.simulation.runFor(Duration.ofMillis(faults.nextInt(200)));
       SimMember down =
           faults.nextBoolean() ? single : cluster.member(faults.nextInt(cluster.members.size()));
-      Fault.RESTART_OTHERS.inject(cluster, List.of(down), faults, endsWithHealing -> {});
+      Fault.RESTART_OTHERS.inject(cluster, List.of(down), faults, _ -> {});
       cluster.simulation.runFor(Fault.OUTAGE);
     }
     cluster.simulation.runFor(
@@ -155,7 +155,7 @@ final class Outsiders {
   }
 
   private void later(int millis, Runnable what) {
-    var unused = cluster.simulation.after(Duration.ofMillis(millis).toNanos(), "an outsider", what);
+    var _ = cluster.simulation.after(Duration.ofMillis(millis).toNanos(), "an outsider", what);
   }
 
   /** In a healed cluster: it has all keys of the single nodes, and nothing else from outside. */

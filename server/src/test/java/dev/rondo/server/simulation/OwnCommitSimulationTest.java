@@ -66,7 +66,7 @@ final class OwnCommitSimulationTest {
   void countOfAnotherConnectionOfTheNodeSeesTheEffects() {
     afterEachWrite((s, write) -> {
       CompletableFuture<Answer> count =
-          s.begin(write.at, write.line).thenCompose(ok -> s.begin(write.at, "DBSIZE"));
+          s.begin(write.at, write.line).thenCompose(_ -> s.begin(write.at, "DBSIZE"));
       assertThat(s.await(count).text()).as("%s", write).isEqualTo("2");
     });
   }
@@ -74,7 +74,7 @@ final class OwnCommitSimulationTest {
   @Test
   void flushAfterTheReplyLeavesNothing() {
     afterEachWrite((s, write) -> {
-      s.await(s.begin(write.at, write.line).thenCompose(ok -> s.begin(s.b, "FLUSHDB")));
+      s.await(s.begin(write.at, write.line).thenCompose(_ -> s.begin(s.b, "FLUSHDB")));
       s.pass(200);
       assertThat(s.cluster.members).allMatch(node -> s.reply(node, "DBSIZE").equals("0"));
     });
@@ -91,7 +91,7 @@ final class OwnCommitSimulationTest {
         }
         CompletableFuture<Boolean> hasEffect =
             s.begin(client, write.line)
-                .thenApply(ok -> write.at.applied(CommitScene.key(write.y)))
+                .thenApply(_ -> write.at.applied(CommitScene.key(write.y)))
                 .thenApply(row -> row != null && !row.isTombstone());
         s.until("the reply", hasEffect::isDone);
         if (tracks || write.at == s.a) {

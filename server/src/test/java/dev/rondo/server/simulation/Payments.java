@@ -56,7 +56,7 @@ final class Payments {
 
   private static void swap(Invocation call, SimScripts scripts) {
     byte[] value = SimCommand.bytes(call.text(1));
-    Update<String> swap = (current, nowMillis) -> Change.putString("" + balance(current), value);
+    Update<String> swap = (current, _) -> Change.putString("" + balance(current), value);
     Transaction<String> work =
         view -> String.join(", ", call.keys().stream().map(key -> view.update(key, swap)).toList());
     scripts.run(
@@ -77,7 +77,7 @@ final class Payments {
         view -> {
           String name = Model.payee(call.text(3), balance(view.read(call.key(2))));
           Key payee = new Key(0, SimCommand.bytes(name));
-          var unused = view.read(payee); // nothing is changed before all keys are there
+          var _ = view.read(payee); // nothing is changed before all keys are there
           add(view, call.key(1), -amount);
           return add(view, payee, amount);
         });
@@ -90,7 +90,7 @@ final class Payments {
   private static long add(Transaction.View view, Key account, long amount) {
     return view.update(
         account,
-        (current, nowMillis) -> {
+        (current, _) -> {
           long sum = balance(current) + amount;
           return Change.putString(sum, SimCommand.bytes("" + sum));
         });

@@ -75,12 +75,12 @@ final class PipelineOrderSimulationTest {
   private static void interrupt(SimCluster cluster, Pipelines pipelines, RandomGenerator random) {
     Duration length = Duration.ofMillis(random.nextInt(random.nextBoolean() ? 500 : 2500));
     pipelines.start(Duration.ofMillis(120), length.plusSeconds(1));
-    cluster.members.forEach(node -> pipelines.burst());
+    cluster.members.forEach(_ -> pipelines.burst());
     cluster.simulation.runFor(Duration.ofNanos(random.nextInt(4_000_000)));
     List<SimMember> nodes = new ArrayList<>(cluster.members);
     Collections.shuffle(nodes, new Random(random.nextLong()));
     Fault fault = FAULTS.get(random.nextInt(FAULTS.size()));
-    fault.inject(cluster, nodes.subList(0, 2), random, end -> {});
+    fault.inject(cluster, nodes.subList(0, 2), random, _ -> {});
     cluster.simulation.runFor(length);
     cluster.endFaults();
     cluster.simulation.runFor(Duration.ofSeconds(1));

@@ -193,7 +193,7 @@ final class Pipelines {
       SimMember node = client.anyNode();
       if (node.takesClients()) {
         order.observations.add(
-            send(node, node.connect(Witness.NONE, cluster.level), read, ended -> {}));
+            send(node, node.connect(Witness.NONE, cluster.level), read, _ -> {}));
       }
     }
 
@@ -211,7 +211,7 @@ final class Pipelines {
           cluster,
           on,
           exchange,
-          ended -> {
+          _ -> {
             unanswered--;
             client.after(Duration.ofNanos(1), () -> next.accept(use));
           });

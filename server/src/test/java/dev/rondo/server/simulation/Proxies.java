@@ -19,7 +19,7 @@ final class Proxies {
         Proxy.newProxyInstance(
             type.getClassLoader(),
             new Class<?>[] {type},
-            (proxy, method, arguments) -> {
+            (_, method, arguments) -> {
               try {
                 return replaced.contains(method.getName())
                     ? instead.apply(arguments)

@@ -37,7 +37,7 @@ final class PubSubSimulationTest {
       cluster = started;
       sender = cluster.member(0);
       receiver = cluster.member(1);
-      cluster.network.addTap((from, to, connectionClass, message) -> {
+      cluster.network.addTap((_, to, _, message) -> {
         if (message instanceof ForwardBatch batch
             && batch.commands().stream().anyMatch(each -> Bytes.text(each).contains(UNWANTED))) {
           bothered.add(to);
@@ -52,7 +52,7 @@ final class PubSubSimulationTest {
     void publish(String channel) {
       sender
           .connect(Witness.NONE, Level.Named.ONE)
-          .send(List.of("PUBLISH " + channel + " hello"), answer -> {});
+          .send(List.of("PUBLISH " + channel + " hello"), _ -> {});
     }
 
     void raise(String event) {
@@ -85,7 +85,7 @@ final class PubSubSimulationTest {
     /** Subscribes, and expects the message that is sent at the moment of the confirmation. */
     void assertReceives(String subscription, Runnable send) {
       SimConnection client = receiver.connect(Witness.NONE, Level.Named.ONE);
-      client.send(List.of(subscription), confirmation -> send.run());
+      client.send(List.of(subscription), _ -> send.run());
       cluster.simulation.runUntil(
           "the message after " + subscription,
           Duration.ofSeconds(3),
@@ -117,13 +117,13 @@ final class PubSubSimulationTest {
       assertThat(s.chatter(3000)).isEmpty();
 
       SimConnection client = s.receiver.connect(Witness.NONE, Level.Named.ONE);
-      client.send(List.of("SUBSCRIBE " + UNWANTED), confirmation -> {});
+      client.send(List.of("SUBSCRIBE " + UNWANTED), _ -> {});
       s.chatter(20);
       client.pushed.clear();
       assertThat(s.chatter(2000)).containsExactly(s.receiver.machine.address());
       assertThat(client.pushed).hasSize(200);
 
-      client.send(List.of("UNSUBSCRIBE"), confirmation -> {});
+      client.send(List.of("UNSUBSCRIBE"), _ -> {});
       s.awaitFilters();
     });
   }
@@ -155,10 +155,8 @@ final class PubSubSimulationTest {
       s.sender.machine.setClockRate(0.9);
       s.awaitFilters();
       s.cluster.network.drop(
-          (from, to, message) -> message instanceof ForwardBatch && to.id().equals(s.sender.id()));
-      s.receiver
-          .connect(Witness.NONE, Level.Named.ONE)
-          .send(List.of("SUBSCRIBE news"), first -> {});
+          (_, to, message) -> message instanceof ForwardBatch && to.id().equals(s.sender.id()));
+      s.receiver.connect(Witness.NONE, Level.Named.ONE).send(List.of("SUBSCRIBE news"), _ -> {});
       s.pass(10);
       s.assertReceives("SUBSCRIBE news", () -> s.publish("news"));
     });

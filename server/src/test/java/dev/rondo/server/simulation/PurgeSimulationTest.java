@@ -130,7 +130,7 @@ final class PurgeSimulationTest {
           SimCluster cluster = formed(simulation, 3, ASKED);
           Key key = key("gone");
           SimMember first =
-              member(cluster, cluster.member(0).node().state().replicas(key.slot()).get(0));
+              member(cluster, cluster.member(0).node().state().replicas(key.slot()).getFirst());
           send(cluster, Kind.SET, List.of("gone"));
           BitSet slot = new BitSet();
           slot.set(key.slot());

@@ -191,8 +191,7 @@ final class RandomFaults {
     lastFor(fault == Fault.RESTART_OTHERS ? Fault.OUTAGE : Duration.ZERO);
     switch (fault) {
       case PAUSE -> begin.accept(end -> later(500 + random.nextInt(2500), end));
-      case LOSE_POWER ->
-          loseDisk(node, same -> begin.accept(end -> later(random.nextInt(2000), end)));
+      case LOSE_POWER -> loseDisk(node, _ -> begin.accept(end -> later(random.nextInt(2000), end)));
       default -> begin.accept(faultEnds::add);
     }
   }
@@ -212,9 +211,9 @@ final class RandomFaults {
         }
       }
       // Until its handover, the directory has the only copies of its keys.
-      case FOREIGN_DIRECTORY -> loseDisk(node, same -> join(this::startTriedOut));
+      case FOREIGN_DIRECTORY -> loseDisk(node, _ -> join(this::startTriedOut));
       // An empty seed that meets no other node would take its ring.
-      case FORMER_DIRECTORY -> loseDisk(node, same -> outsiders.startLeftover());
+      case FORMER_DIRECTORY -> loseDisk(node, _ -> outsiders.startLeftover());
       case CHANGE_USER -> {
         command(revocations::revoke);
         command(revocations::grant);
@@ -300,7 +299,7 @@ final class RandomFaults {
       if (fresh != null && topology.ring().contains(gone.id())) {
         asked.node().admin().replace(gone.id(), fresh.id());
       } else {
-        var unused = asked.node().admin().forget(gone.id());
+        var _ = asked.node().admin().forget(gone.id());
       }
     });
   }
@@ -326,7 +325,7 @@ final class RandomFaults {
     switch (random.nextInt(4)) {
       case 0 -> join(SimMember::start);
       case 1 -> {
-        Consumer<SimMember> leave = same -> command(asked -> asked.node().admin().leave(node.id()));
+        Consumer<SimMember> leave = _ -> command(asked -> asked.node().admin().leave(node.id()));
         if (flushed == null) {
           leave.accept(node);
         } else {
@@ -436,7 +435,7 @@ final class RandomFaults {
   }
 
   private void later(int millis, Runnable what) {
-    var unused = simulation.after(Duration.ofMillis(millis).toNanos(), "a fault", what);
+    var _ = simulation.after(Duration.ofMillis(millis).toNanos(), "a fault", what);
   }
 
   private <T> T any(List<T> choices) {

@@ -70,7 +70,7 @@ final class RangeSimulationTest {
       old = written(StoredRow.ABSENT.entry(), 98, ITEMS);
       Entry present = written(old, 98, simulation.schedule().variant("needs a draft") ? 8 : 1);
       cluster.members.forEach(member -> member.alter(KEY, member == stale ? old : present));
-      cluster.network.addTap((from, to, connectionClass, message) -> {
+      cluster.network.addTap((_, _, _, message) -> {
         if (message instanceof WriteMessages.Write
             || message instanceof WriteMessages.Batch
             || message instanceof ReadMessages.ReadReply
@@ -106,7 +106,7 @@ final class RangeSimulationTest {
 
     void run(SimMember at, Kind kind, Level level) {
       SimCommand command = new SimCommand(++commands, kind, KEY, "v", level);
-      Operation operation = SimClient.send(cluster, at, command, ended -> {});
+      Operation operation = SimClient.send(cluster, at, command, _ -> {});
       cluster.simulation.runUntil(
           "the answer",
           Duration.ofSeconds(3),
@@ -225,7 +225,7 @@ final class RangeSimulationTest {
   void commandOverTwoSlotsDoesNotCopyTheCollection() {
     scenes(scene -> {
       List<Key> keys = List.of(KEY, new Key(0, SimCommand.bytes("other")));
-      Update<Boolean> delete = Update.ofVersion((current, now) -> Change.delete(true));
+      Update<Boolean> delete = Update.ofVersion((_, _) -> Change.delete(true));
       scene.sentBytes = 0;
 
       boolean isLoaded =
@@ -285,7 +285,7 @@ final class RangeSimulationTest {
               KEY,
               false,
               new Consistency(Level.Named.ALL, Level.Named.ALL),
-              Completions.of(entry -> {}, tooSlow -> {}));
+              Completions.of(_ -> {}, _ -> {}));
       scene.cluster.simulation.runUntil(
           "the coordinator has it",
           Duration.ofSeconds(10),

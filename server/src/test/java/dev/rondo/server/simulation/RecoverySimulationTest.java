@@ -166,7 +166,7 @@ final class RecoverySimulationTest {
           SimMember dead = cluster.member(2);
 
           for (SimMember member : cluster.running()) {
-            assertThat(cluster.ask(member, "HGET " + keys.get(0) + " a").isDone()).isFalse();
+            assertThat(cluster.ask(member, "HGET " + keys.getFirst() + " a").isDone()).isFalse();
           }
           assertThat(cluster.member(0).node().recovery().unmerged()).containsExactly(dead.id());
           dead.start();

@@ -58,7 +58,7 @@ final class RegionCatchUpSimulationTest {
   }
 
   private static String ask(SimCluster cluster, String region, String line) {
-    return cluster.ask(cluster.in(region).get(0), LOCAL, List.of(line)).text();
+    return cluster.ask(cluster.in(region).getFirst(), LOCAL, List.of(line)).text();
   }
 
   @Test
@@ -90,14 +90,14 @@ final class RegionCatchUpSimulationTest {
           RenewedSessions sessions = new RenewedSessions(cluster, "east");
           simulation.runFor(Duration.ofSeconds(11)); // the number of live nodes is steady
           AtomicLong reportedDrops = new AtomicLong();
-          cluster.network.addTap((from, to, connection, message) -> {
+          cluster.network.addTap((_, _, _, message) -> {
             if (message instanceof RegionMessages.Report report && report.ofRegion().hasDropped()) {
               reportedDrops.incrementAndGet();
             }
           });
 
           isolate(cluster, "west");
-          IntStream.range(0, 20).forEach(user -> sessions.startRenewals());
+          IntStream.range(0, 20).forEach(_ -> sessions.startRenewals());
           simulation.runFor(Duration.ofSeconds(3));
           sessions.stop();
           cluster.network.heal();
@@ -127,7 +127,7 @@ final class RegionCatchUpSimulationTest {
           List<SimNode> east = cluster.in("east").stream().map(node -> node.machine).toList();
           AtomicLong rowBytes = new AtomicLong();
           AtomicLong rowsWhileDown = new AtomicLong();
-          cluster.network.addTap((from, to, connection, message) -> {
+          cluster.network.addTap((from, _, _, message) -> {
             if (message instanceof ReadMessages.ReadReply && east.contains(from)) {
               rowBytes.addAndGet(MessageCodec.frame(message).tailBytes());
               // The first rows cross before all nodes have heard from each other again.
@@ -167,7 +167,7 @@ final class RegionCatchUpSimulationTest {
           simulation.runFor(Duration.ofSeconds(4));
           for (String key : active) {
             List<String> renewal = List.of("EXPIRE " + key + " 1800");
-            assertThat(cluster.ask(majority.get(0), Level.Named.LOCAL_QUORUM, renewal).text())
+            assertThat(cluster.ask(majority.getFirst(), Level.Named.LOCAL_QUORUM, renewal).text())
                 .isEqualTo("1");
           }
           simulation.runFor(Duration.ofSeconds(8));
@@ -189,7 +189,7 @@ final class RegionCatchUpSimulationTest {
           for (SimMember from : cluster.in("east")) {
             cluster.in("west").forEach(to -> cluster.network.cut(from.machine, to.machine));
           }
-          cluster.network.drop((from, to, message) -> message instanceof RelayMessages.Relay);
+          cluster.network.drop((_, _, message) -> message instanceof RelayMessages.Relay);
           assertThat(ask(cluster, "east", "DEL session")).isEqualTo("1");
           simulation.runFor(Duration.ofMillis(200));
           cluster.in("east").forEach(SimMember::vanish);
@@ -199,7 +199,7 @@ final class RegionCatchUpSimulationTest {
           simulation.runFor(Duration.ofSeconds(20));
 
           assertThat(ask(cluster, "west", "EXISTS session")).isEqualTo("0");
-          for (RegionLag lag : cluster.in("west").get(0).node().regionProgress().lags()) {
+          for (RegionLag lag : cluster.in("west").getFirst().node().regionProgress().lags()) {
             assertThat(lag.exceeds(1500))
                 .as("%s", lag)
                 .isEqualTo(lag.region().name().equals("east"));

@@ -75,7 +75,7 @@ final class RegionSimulationTest {
       regions = deployment.regions();
       oneWay = deployment.wanDelay();
       cluster = FormedRings.formed(deployment.build(simulation));
-      client = new SimClient(cluster, node -> true);
+      client = new SimClient(cluster, _ -> true);
       wanBytesPerSecond = deployment.wanBytesPerSecond();
       for (CommandMix kind : CommandMix.ALL) {
         CommandMix mix = kind.named(random);
@@ -252,7 +252,7 @@ final class RegionSimulationTest {
             cutOff(away);
             fresh.start();
             simulation.runFor(Duration.ofSeconds(3));
-            cluster.replace(cluster.presentIn(region).get(0), node, fresh);
+            cluster.replace(cluster.presentIn(region).getFirst(), node, fresh);
           }
           default -> restart(node, SimMember::losePower);
         }

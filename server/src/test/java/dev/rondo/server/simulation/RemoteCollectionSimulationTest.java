@@ -46,7 +46,7 @@ final class RemoteCollectionSimulationTest {
   void bytesForAPushDoNotGrowWithTheCollection() {
     scenes(s -> {
       AtomicLong sent = new AtomicLong();
-      s.cluster.network.addTap((from, to, connectionClass, message) -> {
+      s.cluster.network.addTap((_, _, connectionClass, message) -> {
         if (connectionClass != ConnectionClass.GOSSIP) {
           sent.addAndGet(MessageCodec.frame(message).tailBytes());
         }

@@ -44,7 +44,7 @@ final class RenewedSessions {
         "HSET %s accessed %d"
             .formatted(key(client.random().nextInt(COUNT)), cluster.simulation.nowNanos());
     if (at.takesClients()) {
-      SimClient.send(cluster, at, LOCAL, line, ended -> {});
+      SimClient.send(cluster, at, LOCAL, line, _ -> {});
     }
     client.after(
         PAUSE,

@@ -42,7 +42,7 @@ final class ReportedLags {
         member.node().regionProgress().lags().forEach(lag -> note(member, lag, nowNanos));
       }
     }
-    var unused = cluster.simulation.after(LOOK_NANOS, "lags", this::look);
+    var _ = cluster.simulation.after(LOOK_NANOS, "lags", this::look);
   }
 
   private void note(SimMember member, RegionLag lag, long nowNanos) {

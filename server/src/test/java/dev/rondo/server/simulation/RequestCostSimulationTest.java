@@ -32,7 +32,7 @@ final class RequestCostSimulationTest {
       Key key = new Key(0, SimCommand.bytes("k" + i));
       SimCommand command = new SimCommand(++commands, kind, key, "v", Level.Named.QUORUM);
       SimMember member = cluster.member(i % cluster.members.size());
-      Operation operation = SimClient.send(cluster, member, command, ended -> {});
+      Operation operation = SimClient.send(cluster, member, command, _ -> {});
       cluster.simulation.runFor(Duration.ofMillis(20));
       assertThat(operation.isDone()).as("%s", operation).isTrue();
     }
@@ -48,7 +48,7 @@ final class RequestCostSimulationTest {
           SimCluster cluster =
               SimCluster.of(simulation, nodes).sloppy(false).fixedShares().formed();
           AtomicInteger sent = new AtomicInteger();
-          cluster.network.addTap((from, to, connectionClass, message) -> {
+          cluster.network.addTap((_, _, _, message) -> {
             if (message instanceof ForwardMessages.ForwardBatch
                 || message instanceof ReadMessages.Read
                 || message instanceof WriteMessages.Batch) {

@@ -94,7 +94,7 @@ final class RoamingUsers {
   }
 
   private void later(Runnable step) {
-    var unused =
+    var _ =
         simulation.after(
             1 + random.nextLong(TTL.toNanos() / 4),
             "a user",
@@ -117,7 +117,7 @@ final class RoamingUsers {
 
   private void visit(Session session) {
     String region = random.nextInt(8) == 0 ? anyRegion() : session.region;
-    read(sessions.get(random.nextInt(sessions.size())), anyRegion(), found -> {});
+    read(sessions.get(random.nextInt(sessions.size())), anyRegion(), _ -> {});
     read(
         session,
         region,
@@ -213,7 +213,7 @@ final class RoamingUsers {
 
   /** Checks all sessions in a region. */
   void readAll(String region) {
-    sessions.forEach(session -> read(session, region, found -> {}));
+    sessions.forEach(session -> read(session, region, _ -> {}));
   }
 
   void stop() {

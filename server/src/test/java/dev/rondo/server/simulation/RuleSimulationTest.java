@@ -52,7 +52,7 @@ final class RuleSimulationTest {
       this.injector =
           new FaultInjector(simulation, FaultInjector.Shape.of(replicas, replicas, QUORUM));
       this.network = injector.cluster.network;
-      this.name = injector.tags(1).get(0);
+      this.name = injector.tags(1).getFirst();
       this.key = new Key(0, SimCommand.bytes(name));
       this.a = injector.node('A');
       this.b = injector.node('B');
@@ -82,7 +82,7 @@ final class RuleSimulationTest {
           List.of(String.join("\n", lines).replace(" K", " " + name).split("\n")), answers::add);
       return () -> {
         simulation.runUntil("it ends", Duration.ofSeconds(5), () -> !answers.isEmpty());
-        return answers.get(0).text();
+        return answers.getFirst().text();
       };
     }
 
@@ -112,9 +112,7 @@ final class RuleSimulationTest {
 
     void deliver(SimMember to, byte[] row) {
       to.receive(
-          c.id(),
-          new WriteMessages.Write(1, to.node().state().epoch(), key, row, null),
-          reply -> {});
+          c.id(), new WriteMessages.Write(1, to.node().state().epoch(), key, row, null), _ -> {});
       pass(200);
     }
 
@@ -143,7 +141,7 @@ final class RuleSimulationTest {
     s.b.pause();
     meanwhile.run();
     s.network.heal();
-    s.network.drop((from, to, message) -> message instanceof LeaseMessages.ForLeases);
+    s.network.drop((_, _, message) -> message instanceof LeaseMessages.ForLeases);
     s.network.breakConnections(s.a.machine, s.c.machine);
 
     assertThat(late.get()).startsWith("TIMEOUT");
@@ -176,7 +174,7 @@ final class RuleSimulationTest {
           SimMember d = s.injector.node('D');
           SimMember e = s.injector.node('E');
           s.pass(1000);
-          s.network.drop((from, to, message) -> from == s.a.machine && to != d.machine);
+          s.network.drop((from, to, _) -> from == s.a.machine && to != d.machine);
           Supplier<String> first = s.send(s.a, QUORUM, "SET K a NX");
           s.pass(50);
           s.cutOff(s.a);
@@ -271,7 +269,7 @@ final class RuleSimulationTest {
         s -> {
           s.reply(s.a, "RPUSH K first");
           s.pass(100);
-          s.network.drop((from, to, message) ->
+          s.network.drop((from, _, message) ->
               from == s.b.machine && message instanceof LeaseMessages.ForLeases);
           s.failOnA("RPUSH K a");
           s.pass(1500);

@@ -96,7 +96,7 @@ final class ScenarioRunner {
   }
 
   private void at(long nanos, Runnable action) {
-    var unused = simulation.after(zeroNanos + nanos - simulation.nowNanos(), "script", action);
+    var _ = simulation.after(zeroNanos + nanos - simulation.nowNanos(), "script", action);
   }
 
   private long nowNanos() {
@@ -106,13 +106,13 @@ final class ScenarioRunner {
   private void schedule(Transcript transcript) {
     String beginning = transcript.script.beginning();
     if (!beginning.isEmpty()) {
-      send(List.of(transcript), 'A', Level.Named.ALL, beginning, answer -> false, 1);
+      send(List.of(transcript), 'A', Level.Named.ALL, beginning, _ -> false, 1);
     }
     for (ClientScript.Line line : transcript.script.lines()) {
       Level level = line.isWeak() ? injector.shape.weak() : injector.shape.level();
       at(
           line.atNanos(),
-          () -> send(List.of(transcript), line.node(), level, line.command(), answer -> false, 1));
+          () -> send(List.of(transcript), line.node(), level, line.command(), _ -> false, 1));
     }
   }
 
@@ -144,7 +144,7 @@ final class ScenarioRunner {
       print(node + " receives " + line);
     }
     unanswered++;
-    String sent = concerned.get(0).named(line).replace("~", FILLING);
+    String sent = concerned.getFirst().named(line).replace("~", FILLING);
     SimClient.send(
         cluster,
         injector.node(node),

@@ -59,7 +59,7 @@ final class SharedCommitSimulationTest {
                   .limit(4)
                   .toList();
           clients.forEach(client -> s.await(s.begin(client, "WATCH " + tag + "x")));
-          var unused = s.begin(s.a, "MULTI; GET %sx; INCR %<sy; EXEC".formatted(tag));
+          var _ = s.begin(s.a, "MULTI; GET %sx; INCR %<sy; EXEC".formatted(tag));
           s.untilIntent(tag + "y");
           var answers = clients.stream().map(client -> s.begin(client, increment(tag))).toList();
           assertThat(answers)

@@ -70,7 +70,7 @@ final class SharedCounters {
   SharedCounters(SimCluster cluster, boolean isSloppy) {
     this.isSloppy = isSloppy;
     this.cluster = cluster;
-    this.client = new SimClient(cluster, cluster.simulation.randomFor("counters"), node -> true);
+    this.client = new SimClient(cluster, cluster.simulation.randomFor("counters"), _ -> true);
     if (cluster.centres().size() > 1) {
       beginNextCounter();
     }
@@ -117,7 +117,7 @@ final class SharedCounters {
 
   private void send(SimMember at, Level level, String line, List<Exchange> sent) {
     if (at.takesClients()) {
-      sent.add(SimClient.send(cluster, at, level, line, ended -> {}));
+      sent.add(SimClient.send(cluster, at, level, line, _ -> {}));
     }
   }
 

@@ -38,7 +38,7 @@ final class SharedKeys {
   /** Begins to write, if the cluster has several regions. */
   SharedKeys(SimCluster cluster) {
     this.cluster = cluster;
-    this.client = new SimClient(cluster, cluster.simulation.randomFor("shared keys"), node -> true);
+    this.client = new SimClient(cluster, cluster.simulation.randomFor("shared keys"), _ -> true);
     if (cluster.centres().size() > 1) {
       writeNextKey();
     }
@@ -67,7 +67,7 @@ final class SharedKeys {
   private void send(Shared shared, String line) {
     SimMember at = client.anyNode();
     if (at.takesClients()) {
-      shared.writes().add(SimClient.send(cluster, at, LOCAL, line, ended -> {}));
+      shared.writes().add(SimClient.send(cluster, at, LOCAL, line, _ -> {}));
     }
   }
 

@@ -104,6 +104,6 @@ record SimClient(SimCluster cluster, RandomGenerator random, Predicate<SimMember
   }
 
   void after(Duration pause, Runnable step) {
-    var unused = cluster.simulation.after(pause.toNanos(), "a client", step);
+    var _ = cluster.simulation.after(pause.toNanos(), "a client", step);
   }
 }

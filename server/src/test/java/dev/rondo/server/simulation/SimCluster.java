@@ -65,7 +65,7 @@ final class SimCluster {
   private boolean sharesMetadata;
 
   /** Adds parts to each node that starts from now on. */
-  BiConsumer<SimMember, Replica> afterStart = (member, replica) -> {};
+  BiConsumer<SimMember, Replica> afterStart = (_, _) -> {};
 
   /** Clients that were ever started. */
   int clients;
@@ -201,7 +201,7 @@ final class SimCluster {
 
   /** Whether clients at {@link #level} use a node. At a LOCAL level they stay in one region. */
   boolean isHome(SimMember node) {
-    return level != Level.Named.LOCAL_QUORUM || node.dataCentre().equals(centres().get(0));
+    return level != Level.Named.LOCAL_QUORUM || node.dataCentre().equals(centres().getFirst());
   }
 
   /** The nodes that can answer these clients at present. */
@@ -284,7 +284,7 @@ final class SimCluster {
 
   /** The line that all messages from a data centre to the others share. */
   Bottleneck wanFrom(String centre) {
-    return wans.computeIfAbsent(centre, first -> new Bottleneck());
+    return wans.computeIfAbsent(centre, _ -> new Bottleneck());
   }
 
   /** Sets the bandwidth of each data centre's line; 0 for no limit. */
@@ -422,7 +422,7 @@ final class SimCluster {
 
   private boolean isInService() {
     List<SimMember> present = present();
-    SimMember first = present.get(0);
+    SimMember first = present.getFirst();
     Ring ring = first.machine.isRunning() ? first.node().ring() : null;
     return ring != null && present.stream().allMatch(member -> isInService(member, ring));
   }
@@ -611,7 +611,7 @@ final class SimCluster {
             .orElseThrow();
     List<@Nullable Entry> copies = copies(key);
     copies.replaceAll(copy -> copy != null && copy.isLive(now) ? copy : null);
-    return copies.stream().allMatch(copy -> same(copy, copies.get(0)));
+    return copies.stream().allMatch(copy -> same(copy, copies.getFirst()));
   }
 
   /** Whether two entries are the same to the byte, clocks included. */

@@ -125,7 +125,7 @@ record SimCommand(long id, Kind kind, Key key, String value, Level level, String
       throw new AssertionError("half a transaction is visible: " + this + " sees " + values);
     }
     return kind == Kind.GET_GROUP
-        ? values.get(0)
+        ? values.getFirst()
         : String.join(", ", new LinkedHashSet<>(List.of(reply.split(", "))));
   }
 

@@ -110,8 +110,8 @@ final class SimConnection implements ClientConnection {
 
   /** Sends commands as a pipeline; the last one's answer is passed on. */
   void send(List<String> lines, Consumer<Answer> answered) {
-    lines.subList(0, lines.size() - 1).forEach(line -> unsent.add(new Request(line, any -> {})));
-    unsent.add(new Request(lines.get(lines.size() - 1), answered));
+    lines.subList(0, lines.size() - 1).forEach(line -> unsent.add(new Request(line, _ -> {})));
+    unsent.add(new Request(lines.getLast(), answered));
     startNext();
   }
 
@@ -122,7 +122,7 @@ final class SimConnection implements ClientConnection {
     }
     member.isBusy(this);
     execute(() -> {
-      order.startQueued((command, isOldest) -> true);
+      order.startQueued((_, _) -> true);
       if (!isDispatching) {
         dispatchUnsent();
       }
@@ -165,7 +165,7 @@ final class SimConnection implements ClientConnection {
 
   @Override
   public void executeLater(Runnable task) {
-    var unused = member.machine.scheduler().schedule(0, () -> execute(task));
+    var _ = member.machine.scheduler().schedule(0, () -> execute(task));
   }
 
   @Override

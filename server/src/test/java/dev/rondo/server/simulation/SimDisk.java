@@ -166,11 +166,11 @@ final class SimDisk {
                 itsLog,
                 itsBodies,
                 guard,
-                (key, row) -> {},
+                (_, _) -> {},
                 threads,
                 limits,
                 new SimMachine("boot " + boots, hasLostWitness)),
-            new ExpiryRules((key, entry) -> false, expired));
+            new ExpiryRules((_, _) -> false, expired));
     store.pauseExpiry(true);
     threads.afterTask(() -> check(store, guard));
     return store;
@@ -189,8 +189,7 @@ final class SimDisk {
   /** What a process would find if the running one were killed now. */
   StoreProbe committed() {
     if (copy == null || copiedAt != log.end()) {
-      SimThreads idle =
-          new SimThreads((millis, task) -> () -> {}, () -> 0, new SplittableRandom(0));
+      SimThreads idle = new SimThreads((_, _) -> () -> {}, () -> 0, new SplittableRandom(0));
       InstantSource epoch = InstantSource.fixed(Instant.EPOCH);
       DiskStore store =
           open(
@@ -198,7 +197,7 @@ final class SimDisk {
               log.copy(),
               bodies.copy(),
               0,
-              (key, entry) -> {},
+              (_, _) -> {},
               epoch,
               idle);
       copy = new StoreProbe(store, idle);
@@ -210,7 +209,7 @@ final class SimDisk {
   /** The next frame of the log has a row or a hint of a key. */
   void willGet(Key key) {
     unforced.headMap(log.forcedUpTo()).clear();
-    unforced.computeIfAbsent(log.end(), position -> new HashSet<>()).add(key);
+    unforced.computeIfAbsent(log.end(), _ -> new HashSet<>()).add(key);
   }
 
   /** Whether the table has rows of a family. */

@@ -35,7 +35,7 @@ final class SimEviction implements MaxMemory.Effects {
   }
 
   private void tick() {
-    var unused = scheduler.schedule(TICK_MILLIS, this::tick);
+    var _ = scheduler.schedule(TICK_MILLIS, this::tick);
     maxMemory.tick();
   }
 

@@ -164,7 +164,7 @@ final class SimFrontEnd implements ForwardHandler {
             new ConsistencyCommands().rows(),
             new PubSubCommands(subscriptions, subscribers.newBroadcast(), () -> true, false).rows(),
             Payments.rows(new SimScripts(node.keyspace(), scheduler, hasMemory)),
-            new KeyCommands(DATABASES, clock, random, key -> -1, scheduler::schedule, log).rows())
+            new KeyCommands(DATABASES, clock, random, _ -> -1, scheduler::schedule, log).rows())
         .flatMap(List::stream)
         .toList();
   }

@@ -41,7 +41,7 @@ final class SimIterations implements Iterations {
   @Override
   public void later(Duration delay, Runnable task) {
     int loop = machine.loop();
-    var unused = machine.scheduler().schedule(delay.toMillis(), () -> machine.onLoop(loop, task));
+    var _ = machine.scheduler().schedule(delay.toMillis(), () -> machine.onLoop(loop, task));
   }
 
   @Override
@@ -64,7 +64,7 @@ final class SimIterations implements Iterations {
 
   private void end(Runnable beforeCommit, Runnable afterCommit) {
     int loop = machine.loop();
-    var unused =
+    var _ =
         machine
             .scheduler()
             .schedule(

@@ -86,7 +86,7 @@ final class SimMember implements Inbox {
   boolean sharesMetadata;
 
   /** Adds parts to each run of the node. */
-  BiConsumer<SimMember, Replica> afterStart = (member, replica) -> {};
+  BiConsumer<SimMember, Replica> afterStart = (_, _) -> {};
 
   private final Simulation simulation;
   private final History history;
@@ -203,7 +203,7 @@ final class SimMember implements Inbox {
     if (isThere) {
       probe().store().unload(key);
       disk.damage(key);
-      var unused = applied(key); // so the store knows of it
+      var _ = applied(key); // so the store knows of it
     }
     return isThere;
   }
@@ -238,7 +238,7 @@ final class SimMember implements Inbox {
     if (time.isAgreed()) {
       opened.pauseExpiry(false);
     } else {
-      var unused = machine.scheduler().schedule(TICK_MILLIS, () -> beginExpiry(opened, time));
+      var _ = machine.scheduler().schedule(TICK_MILLIS, () -> beginExpiry(opened, time));
     }
   }
 
@@ -533,15 +533,14 @@ final class SimMember implements Inbox {
   /** For some time the process stands still for 150 of each 200 ms, as under a CPU limit. */
   void throttle(Duration duration) {
     for (long millis = 0; millis < duration.toMillis(); millis += 200) {
-      var unused =
-          simulation.after(Duration.ofMillis(millis).toNanos(), "throttle", this::pauseBriefly);
+      var _ = simulation.after(Duration.ofMillis(millis).toNanos(), "throttle", this::pauseBriefly);
     }
   }
 
   private void pauseBriefly() {
     if (machine.isRunning() && !machine.isPaused()) {
       pause();
-      var unused = simulation.after(Duration.ofMillis(150).toNanos(), "unthrottle", this::resume);
+      var _ = simulation.after(Duration.ofMillis(150).toNanos(), "unthrottle", this::resume);
     }
   }
 
@@ -550,7 +549,7 @@ final class SimMember implements Inbox {
     node()
         .handOver(() -> {
           node().stop();
-          var unused = machine.scheduler().schedule(1, this::crash);
+          var _ = machine.scheduler().schedule(1, this::crash);
         });
   }
 
@@ -605,7 +604,7 @@ final class SimMember implements Inbox {
     WatchedStore current = store();
     Runnable commit = needsCommit ? () -> current.afterCommit(leaving) : leaving;
     if (random.nextInt(BURST) == 0) {
-      var unused = machine.scheduler().schedule(random.nextInt(2), commit);
+      var _ = machine.scheduler().schedule(random.nextInt(2), commit);
     } else {
       commit.run();
     }
@@ -620,7 +619,7 @@ final class SimMember implements Inbox {
 
   /** The connection that all clients of a level share during this run of the node. */
   SimConnection sharedConnection(Level level) {
-    return shared.computeIfAbsent(level, same -> connect(Witness.NONE, level));
+    return shared.computeIfAbsent(level, _ -> connect(Witness.NONE, level));
   }
 
   /** A connection waits for a reply. */

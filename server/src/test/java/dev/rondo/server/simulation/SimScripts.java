@@ -56,7 +56,7 @@ final class SimScripts implements TransactionRunner {
       if (running == null && !waiting.isEmpty()) {
         Script<?> next = waiting.remove();
         running = next;
-        var unused = scheduler.schedule(MAX_TURN_MILLIS, () -> endTurn(next));
+        var _ = scheduler.schedule(MAX_TURN_MILLIS, () -> endTurn(next));
         next.begin();
       }
     }
@@ -89,9 +89,9 @@ final class SimScripts implements TransactionRunner {
       call.transact(call.keys(), work, reply);
       return;
     }
-    Subject subject = new Subject(call.keys().get(0), call.consistency());
+    Subject subject = new Subject(call.keys().getFirst(), call.consistency());
     new Script<>(
-            lines.computeIfAbsent(subject, first -> new Line()),
+            lines.computeIfAbsent(subject, _ -> new Line()),
             call.keyspace(),
             call.keys(),
             call.consistency(),
@@ -148,7 +148,7 @@ final class SimScripts implements TransactionRunner {
       open = open == null ? opening.get() : open;
       group =
           new GroupCommit<>(this, this, List.of(), isAlone ? List.of() : List.copyOf(line.waiting));
-      open.begin(Completions.then(group, read -> run(open.newView())));
+      open.begin(Completions.then(group, _ -> run(open.newView())));
     }
 
     private void run(ScratchView view) {
@@ -174,12 +174,12 @@ final class SimScripts implements TransactionRunner {
 
     /** A future would hide an exception of the continuation, so the scheduler throws it. */
     private void resume(ScratchView view) {
-      var unused =
+      var _ =
           awaited
-              .exceptionally(cause -> null)
+              .exceptionally(_ -> null)
               .thenRun(() -> run(view))
               .exceptionally(bug -> {
-                var unusedTimer =
+                var _ =
                     scheduler.schedule(
                         0,
                         () -> {

@@ -50,7 +50,7 @@ final class SimThreads implements StoreThreads {
   }
 
   private void later(long pauseMillis, Runnable task) {
-    var unused =
+    var _ =
         scheduler.schedule(
             pauseMillis + diskMillis + random.nextInt(MAX_DELAY_MILLIS),
             () -> {
@@ -86,7 +86,7 @@ final class SimThreads implements StoreThreads {
 
   @Override
   public void every(long periodMillis, String what, Runnable work) {
-    var unused =
+    var _ =
         scheduler.schedule(
             periodMillis,
             () -> {

@@ -42,14 +42,14 @@ final class SingleNodeRun {
             .update(
                 new Key(0, SimCommand.bytes(key)),
                 Consistency.ONE,
-                (current, now) -> Change.putString(true, SimCommand.bytes(value), Entry.NO_EXPIRY),
+                (_, _) -> Change.putString(true, SimCommand.bytes(value), Entry.NO_EXPIRY),
                 Completions.of(
-                    stored -> {},
+                    _ -> {},
                     cause -> {
                       throw new AssertionError(cause);
                     })));
     aside.runFor(Duration.ofMillis(100));
-    opened.transactExclusively(rows -> true, Completions.always(() -> {})); // commits
+    opened.transactExclusively(_ -> true, Completions.always(() -> {})); // commits
     Metadata metadata =
         new Metadata(member.disk.metadata, replica::nextHybridTime, member.id().actor());
     changes.accept(metadata);

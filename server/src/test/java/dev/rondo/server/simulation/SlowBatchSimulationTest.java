@@ -72,7 +72,7 @@ final class SlowBatchSimulationTest {
           cluster.awaitService(Duration.ofSeconds(40));
           simulation.runFor(Duration.ofSeconds(10)); // until all are in the ring
           Set<Integer> kinds = new TreeSet<>();
-          cluster.network.addTap((from, to, connectionClass, message) -> {
+          cluster.network.addTap((_, _, _, message) -> {
             if (message instanceof ForwardMessages.ForwardBatch batch) {
               batch.commands().forEach(request -> kinds.add((int) request[1]));
             }

@@ -53,9 +53,9 @@ record StoreProbe(DiskStore store, SimThreads threads) {
   /** Replaces a row by any other, or removes it. */
   void alter(Key key, @Nullable Entry entry) {
     change(rows -> {
-      rows.mutate(key, stored -> Mutation.Outcome.purge(true));
+      rows.mutate(key, _ -> Mutation.Outcome.purge(true));
       if (entry != null) {
-        rows.mutate(key, stored -> Mutation.Outcome.put(true, entry));
+        rows.mutate(key, _ -> Mutation.Outcome.put(true, entry));
       }
     });
   }
@@ -66,7 +66,7 @@ record StoreProbe(DiskStore store, SimThreads threads) {
   }
 
   private void change(Consumer<StoreTransaction.Rows> work) {
-    var unused =
+    var _ =
         transact(rows -> {
           work.accept(rows);
           return true;
@@ -80,7 +80,7 @@ record StoreProbe(DiskStore store, SimThreads threads) {
     threads.atOnce(() ->
         store.transactExclusively(
             rows -> result.complete(work.run(rows)),
-            Completions.of(ended -> {}, result::obtrudeException)));
+            Completions.of(_ -> {}, result::obtrudeException)));
     if (!result.isDone()) {
       throw new IllegalStateException("the store has not answered at once");
     }

@@ -206,7 +206,7 @@ final class TimeoutSimulationTest {
     scenes(s -> {
       String key = s.keyOf(s.a);
       assertThat(s.reply(s.b, "SET %s 5", key)).isEqualTo("OK");
-      s.cluster.network.drop((from, to, message) -> from == s.a.machine && carriesWrites(message));
+      s.cluster.network.drop((from, _, message) -> from == s.a.machine && carriesWrites(message));
       assertTimeout(s, s.begin(s.b, "INCR " + key));
       CompletableFuture<Answer> read =
           isOnSameNode ? s.begin(s.b, "GET " + key) : s.begin(s.c, FINAL_READ.formatted(key));
@@ -237,16 +237,17 @@ final class TimeoutSimulationTest {
           List<SimMember> east = new ArrayList<>(cluster.in("east"));
           cluster.awaitTime();
           cluster.network.isolate(east.stream().map(node -> node.machine).toList());
-          assertThat(cluster.ask(east.get(0), Level.Named.LOCAL_SERIAL, List.of("SET k 5")).text())
+          assertThat(
+                  cluster.ask(east.getFirst(), Level.Named.LOCAL_SERIAL, List.of("SET k 5")).text())
               .isEqualTo("OK");
           NodeId id =
-              east.get(0).node().state().writeCoordinator(CommitScene.key("k").slot(), local);
+              east.getFirst().node().state().writeCoordinator(CommitScene.key("k").slot(), local);
           SimMember leaseholder = cluster.member((int) id.actor() - 1);
           east.remove(leaseholder);
           AtomicBoolean drops = new AtomicBoolean(true);
-          cluster.network.drop((from, to, message) ->
+          cluster.network.drop((from, _, message) ->
               drops.get() && from == leaseholder.machine && carriesWrites(message));
-          assertThat(cluster.ask(east.get(0), local, List.of("INCR k")).text())
+          assertThat(cluster.ask(east.getFirst(), local, List.of("INCR k")).text())
               .startsWith("TIMEOUT");
 
           SimMember reader = east.get(read.startsWith("AT") ? 1 : 0);

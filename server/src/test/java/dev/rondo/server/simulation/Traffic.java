@@ -57,7 +57,7 @@ final class Traffic {
   }
 
   private Exchange send(SimMember at, String line, Runnable next) {
-    Exchange exchange = SimClient.send(cluster, at, level, line, ended -> next.run());
+    Exchange exchange = SimClient.send(cluster, at, level, line, _ -> next.run());
     exchanges.add(exchange);
     return exchange;
   }

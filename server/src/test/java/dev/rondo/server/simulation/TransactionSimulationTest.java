@@ -98,7 +98,7 @@ final class TransactionSimulationTest {
           cluster.lose(lost);
           SimMember fresh = cluster.add();
           fresh.start();
-          cluster.replace(cluster.present().get(0), lost, fresh);
+          cluster.replace(cluster.present().getFirst(), lost, fresh);
           cluster.runOut(STORM);
           check(cluster);
         });
@@ -120,7 +120,7 @@ final class TransactionSimulationTest {
           List<String> replies = new ArrayList<>();
           for (int i = 0; i < 300; i++) {
             List<String> write = List.of("MULTI", "SET a " + i, "SET b " + i, "EXEC");
-            cluster.member(0).connect(Witness.NONE, Level.Named.QUORUM).send(write, answer -> {});
+            cluster.member(0).connect(Witness.NONE, Level.Named.QUORUM).send(write, _ -> {});
             fresh
                 .connect(Witness.NONE, Level.Named.QUORUM)
                 .send(List.of("MGET a b"), answer -> replies.add(answer.text()));

@@ -25,7 +25,7 @@ record UndoClient(Simulation simulation, SimMember at) {
     for (int retries = 0; ; retries++) {
       CompletableFuture<T> result = new CompletableFuture<>();
       Completion<T> done = Completions.of(result::complete, result::completeExceptionally);
-      var unused = at.machine.scheduler().schedule(0, () -> operation.accept(done));
+      var _ = at.machine.scheduler().schedule(0, () -> operation.accept(done));
       simulation.runUntil("the answer", LIMIT, Duration.ofMillis(1), result::isDone);
       try {
         return result.join();
@@ -39,7 +39,7 @@ record UndoClient(Simulation simulation, SimMember at) {
   }
 
   UndoScope latest(boolean isForced) {
-    return this.<List<RetainedFlush>>await(at.node().undo()::list).get(0).scope(isForced);
+    return this.<List<RetainedFlush>>await(at.node().undo()::list).getFirst().scope(isForced);
   }
 
   void undo(UndoScope scope, int lastSlot) {

@@ -288,7 +288,7 @@ final class UndoSimulationTest {
                   scene
                       .client()
                       .<List<RetainedFlush>>await(scene.a.node().undo()::list)
-                      .get(0)
+                      .getFirst()
                       .expiresMillis())
               .isLessThanOrEqualTo(scene.a.timeMillis() + scene.a.undoMillis);
         });

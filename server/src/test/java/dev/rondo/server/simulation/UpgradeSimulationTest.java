@@ -104,7 +104,7 @@ final class UpgradeSimulationTest {
                   .build();
           SimMember last = cluster.in("west").get(0);
           last.protocolVersion = ClusterVersion.PREVIOUS;
-          cluster.network.addTap((from, to, connection, message) -> {
+          cluster.network.addTap((_, to, _, message) -> {
             if (to.equals(last.machine.address())
                 && last.protocolVersion == ClusterVersion.PREVIOUS) {
               assertThat(MessageCodec.frame(message).head()[1])

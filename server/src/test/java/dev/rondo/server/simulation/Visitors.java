@@ -70,7 +70,7 @@ final class Visitors {
       sessions.add(session);
     }
     all.addAll(sessions);
-    cluster.history.observe((node, key, row) -> {
+    cluster.history.observe((_, key, row) -> {
       if (row.isTombstone()) {
         deletedNanos.putIfAbsent(key, cluster.simulation.nowNanos());
       }
@@ -89,7 +89,8 @@ final class Visitors {
       if (ring != null && ring.epoch() > checkedEpoch && !ring.identity().isProvisional()) {
         checkedEpoch = ring.epoch();
         return wasFlushed
-            || sessions.stream().allMatch(session -> isOnAllReplicas(session.keys.get(0), ring));
+            || sessions.stream()
+                .allMatch(session -> isOnAllReplicas(session.keys.getFirst(), ring));
       }
     }
     return true;
@@ -130,7 +131,7 @@ final class Visitors {
   void burst() {
     for (int i = 0; i < BURST; i++) {
       Group group = sessions.get(random.nextInt(sessions.size()));
-      var unused =
+      var _ =
           cluster.simulation.after(
               random.nextInt(BURST_NANOS), "a burst", () -> group.traffic.sendAny(group.commands));
     }
@@ -141,7 +142,7 @@ final class Visitors {
     allowMissingRows();
     List<Group> renewed = sessions.subList(0, BURST);
     // an earlier flush may have left nothing to renew
-    renewed.forEach(each -> each.traffic.sendAny(List.of("SET " + each.keys.get(0) + " $ NX")));
+    renewed.forEach(each -> each.traffic.sendAny(List.of("SET " + each.keys.getFirst() + " $ NX")));
     cluster.simulation.runFor(Duration.ofMillis(20));
     burst();
     flushes.sendAny(List.of("FLUSHALL"));
@@ -154,7 +155,7 @@ final class Visitors {
    */
   void retryFailedFlush() {
     List<Exchange> sent = flushes.exchanges();
-    if (!sent.isEmpty() && flushes.hasEnded() && !sent.get(sent.size() - 1).answer().isDone()) {
+    if (!sent.isEmpty() && flushes.hasEnded() && !sent.getLast().answer().isDone()) {
       checkAllAreServed();
       flush();
       cluster.simulation.runUntil("the flush is answered", SERVED_WITHIN, flushes::hasEnded);
@@ -170,9 +171,9 @@ final class Visitors {
     }
     Runnable next = () -> renewDuringFlush(session, renewals - 1);
     session.traffic.sendAny(
-        List.of("SET " + session.keys.get(0) + " $ XX"),
+        List.of("SET " + session.keys.getFirst() + " $ XX"),
         () -> {
-          var unused = cluster.simulation.after(1, "a renewal", next);
+          var _ = cluster.simulation.after(1, "a renewal", next);
         });
   }
 
@@ -189,7 +190,7 @@ final class Visitors {
     List<SimMember> nodes = cluster.running().stream().filter(SimMember::takesClients).toList();
     long flushTime = nodes.stream().mapToLong(SimMember::flushedUpTo).max().orElse(0);
     for (Group session : sessions) {
-      Key key = CommitScene.key(session.keys.get(0));
+      Key key = CommitScene.key(session.keys.getFirst());
       List<SimMember> parts =
           nodes.stream()
               .filter(node ->
@@ -219,7 +220,7 @@ final class Visitors {
   /** Every key can be read, and every session written, within a bound. */
   void checkAllAreServed() {
     serve(all, group -> group.reads);
-    serve(sessions, group -> List.of("INCRBY " + group.keys.get(0) + " 1"));
+    serve(sessions, group -> List.of("INCRBY " + group.keys.getFirst() + " 1"));
   }
 
   private void serve(List<Group> groups, Function<Group, List<String>> lines) {
@@ -267,7 +268,7 @@ final class Visitors {
       }
       for (Exchange exchange : group.traffic.exchanges()) {
         if (mayBeEvicted && exchange.line().endsWith(" 3600000")) {
-          group.traffic.add(exchange.allowing("EVICT " + group.keys.get(0)));
+          group.traffic.add(exchange.allowing("EVICT " + group.keys.getFirst()));
         }
       }
       group.traffic.checkIsAsOnOneServerThatFails();

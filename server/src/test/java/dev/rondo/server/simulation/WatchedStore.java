@@ -86,7 +86,7 @@ final class WatchedStore implements Store {
 
   private void sometime(Runnable operation) {
     if (random.nextInt(100) < slowPercent) {
-      var unused = scheduler.schedule(random.nextInt(MAX_DELAY_MILLIS), operation);
+      var _ = scheduler.schedule(random.nextInt(MAX_DELAY_MILLIS), operation);
     } else {
       operation.run();
     }
@@ -220,7 +220,7 @@ final class WatchedStore implements Store {
   @Override
   public void dropSlots(int firstSlot, int lastSlot, Completion<Long> done) {
     boolean isBusy = random.nextInt(BUSY) == 0;
-    var unused =
+    var _ =
         scheduler.schedule(
             isBusy ? random.nextInt(MAX_DROP_MILLIS) : 0,
             () -> real.dropSlots(firstSlot, lastSlot, loud(done)));
@@ -284,7 +284,7 @@ final class WatchedStore implements Store {
 
   /** Commits, and then lets something leave the process; also while the node's commits hang. */
   void afterCommit(Runnable leaving) {
-    if (real.commit(failure -> loudly(leaving)) == Commit.DONE) {
+    if (real.commit(_ -> loudly(leaving)) == Commit.DONE) {
       leaving.run();
     }
   }
@@ -304,7 +304,7 @@ final class WatchedStore implements Store {
   }
 
   private void fail(Throwable cause) {
-    var unused =
+    var _ =
         simulation.after(
             0,
             "failure",

@@ -54,7 +54,7 @@ final class WriteBackSimulationTest {
           SimCluster cluster = beforeSwitch(simulation);
           long lastEpoch = topologyOf(cluster).epoch() + 2;
           AtomicLong beforeNanos = new AtomicLong(simulation.nowNanos());
-          cluster.network.drop((from, to, message) -> {
+          cluster.network.drop((_, _, message) -> {
             if (cluster.members.stream().allMatch(at -> at.node().state().epoch() < lastEpoch)) {
               beforeNanos.set(simulation.nowNanos());
               return false;

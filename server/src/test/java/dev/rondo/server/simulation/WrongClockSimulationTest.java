@@ -157,7 +157,7 @@ final class WrongClockSimulationTest {
   @Test
   void termsAfterARestartOfAllExceedTheOldBallots() {
     play(scene -> {
-      String key = scene.keys.get(0);
+      String key = scene.keys.getFirst();
       scene.jumpAll(DAY);
       boolean returnsInService = scene.simulation.schedule().variant("returns in service");
       if (returnsInService) {
@@ -203,7 +203,7 @@ final class WrongClockSimulationTest {
       assertThat(
               scene
                   .cluster
-                  .ask(scene.b, Level.Named.ONE, List.of("GET " + scene.keys.get(0)))
+                  .ask(scene.b, Level.Named.ONE, List.of("GET " + scene.keys.getFirst()))
                   .text())
           .isNotEqualTo(Answer.NIL);
       scene.cluster.ask(scene.a, "PEXPIREAT lasting " + inAnHour);

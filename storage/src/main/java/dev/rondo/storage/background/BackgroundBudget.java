@@ -128,7 +128,7 @@ public final class BackgroundBudget implements AutoCloseable {
   synchronized void isNeeded() {
     quietTicks = 0;
     if (!isTicking && clients != null) {
-      var unused = clients.takeRequests();
+      var _ = clients.takeRequests();
       isTicking = true;
       tickedNanos = threads.nanoTime();
       thread.executeAfter(TICK_MILLIS, this::tick);

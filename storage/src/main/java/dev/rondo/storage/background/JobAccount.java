@@ -70,7 +70,7 @@ public final class JobAccount {
   /** Charges CPU time. */
   public void spend(long nanos) {
     synchronized (budget) {
-      var unused = creditMinimum(threads.nanoTime());
+      var _ = creditMinimum(threads.nanoTime());
       spentNanos += nanos;
       balanceNanos = Math.max(-MAX_DEBT_NANOS, balanceNanos - nanos);
       if (balanceNanos < 0) {

@@ -97,7 +97,7 @@ public record BodyRecord(Key key, byte[] bytes, int bodyStart) {
       int database = from.get() & 0xFF;
       byte[] key = Varint.readBytes(from);
       if (CompressedBody.isAt(from)) {
-        var unused = CompressedBody.decode(from);
+        var _ = CompressedBody.decode(from);
       } else {
         BodyCodec.skip(from);
       }

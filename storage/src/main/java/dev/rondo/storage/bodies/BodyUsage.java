@@ -51,7 +51,7 @@ public final class BodyUsage {
   }
 
   private OfDictionary of(int dictionary) {
-    return dictionaries.computeIfAbsent(dictionary, id -> new OfDictionary());
+    return dictionaries.computeIfAbsent(dictionary, _ -> new OfDictionary());
   }
 
   /** Whether a body needs a dictionary. */

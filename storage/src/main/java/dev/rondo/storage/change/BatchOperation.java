@@ -47,12 +47,12 @@ public sealed interface BatchOperation
 
     /** Called when the removal is in the log. */
     public void logged() {
-      var unused = removed.thenAccept(Removed::release);
+      var _ = removed.thenAccept(Removed::release);
     }
 
     /** Restores the rows. Called with everything locked, and therefore after {@link #shown}. */
     public void undo() {
-      var unused = removed.thenAccept(Removed::restore);
+      var _ = removed.thenAccept(Removed::restore);
     }
   }
 

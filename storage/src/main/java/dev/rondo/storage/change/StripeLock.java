@@ -58,7 +58,7 @@ final class StripeLock extends AbstractQueuedSynchronizer {
   }
 
   void unlock() {
-    var unused = release(1);
+    var _ = release(1);
   }
 
   @Override

@@ -85,7 +85,7 @@ public final class StripedLocks {
   public boolean lockSoon(int stripe) {
     try {
       return tryLock(stripe) || locks[stripe].tryAcquireNanos(1, TimeUnit.MILLISECONDS.toNanos(1));
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return false;
     }

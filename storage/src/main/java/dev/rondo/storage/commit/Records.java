@@ -47,7 +47,7 @@ public final class Records {
 
   /** The buffer that was passed to the constructor. */
   ByteCursor firstBuffer() {
-    return runs.get(0).bytes;
+    return runs.getFirst().bytes;
   }
 
   /** How many records have a {@linkplain RowChange#value value}, which replay only copies. */
@@ -79,7 +79,7 @@ public final class Records {
   }
 
   private Run runWithRoom(int length) {
-    Run last = runs.get(runs.size() - 1);
+    Run last = runs.getLast();
     if (last.then != null || length > last.bytes.remaining()) {
       // runs between other operations are usually short, so a run starts small and doubles
       int wanted = Math.min(MAX_RUN_BYTES, 2 * last.bytes.position());

@@ -30,7 +30,7 @@ public record CompressedBody(int dictionary, int plainBytes, int checksum, ByteC
    */
   public static CompressedBody decode(ByteCursor from) {
     try {
-      var unused = from.getShort();
+      var _ = from.getShort();
       int dictionary = Varint.readPositive(from, Integer.MAX_VALUE);
       int plainBytes = Varint.readPositive(from, MAX_PLAIN_BYTES);
       int checksum = from.getInt();

@@ -54,7 +54,7 @@ public final class CheckpointReader implements AutoCloseable {
   private @Nullable Entry entry;
 
   private CheckpointReader(Table table, Path data, Path logDirectory) {
-    var unused = MetaRows.readFormat(table); // refuses a newer one
+    var _ = MetaRows.readFormat(table); // refuses a newer one
     this.bodies =
         new BodyLog(new BodyDirectory(data), new DiskReserve(data, 0), StoreLimits.BODY_FILE_BYTES);
     this.table = table;

@@ -129,7 +129,7 @@ final class LostFiles {
     if (!gaps.isEmpty()) {
       List<Path> later =
           CommitLog.files(directory.log()).stream()
-              .filter(file -> file.compareTo(gaps.get(0)) > 0)
+              .filter(file -> file.compareTo(gaps.getFirst()) > 0)
               .toList();
       setAside(later);
       inventory.remove(later);
@@ -196,7 +196,7 @@ final class LostFiles {
     for (Path path : existing) {
       Files.move(path, aside.resolve(path.getFileName()));
     }
-    for (Path changed : List.of(aside, root, existing.get(0).resolveSibling("."))) {
+    for (Path changed : List.of(aside, root, existing.getFirst().resolveSibling("."))) {
       DurableFiles.force(changed);
     }
     LOG.error("files that depend on the lost ones are in {}, which may be deleted", aside);

@@ -48,8 +48,8 @@ public final class BodyCodec {
 
   /** Moves to the end of a body; throws {@link BufferUnderflowException} if it is cut short. */
   public static void skip(ByteCursor from) {
-    var unusedId = decodeId(from);
-    var unused = decodeRow(from, VectorClock.EMPTY, true);
+    var _ = decodeId(from);
+    var _ = decodeRow(from, VectorClock.EMPTY, true);
   }
 
   /** The row of a head, with the contents of its body and its patch. */
@@ -75,7 +75,7 @@ public final class BodyCodec {
    */
   static Elements contents(
       ByteCursor from, VectorClock clock, long latest, byte[] patch, boolean borrows) {
-    var unused = decodeId(from);
+    var _ = decodeId(from);
     Elements elements;
     try {
       elements = Patch.apply(patch, decodeRow(from, clock, borrows));
@@ -135,7 +135,7 @@ public final class BodyCodec {
             : VersionCodec.decodeCounters(from.position(start));
     long latest = from.getLong();
     if (has(flags, FIELDS_END)) {
-      var unused = from.getLong(); // the head has it
+      var _ = from.getLong(); // the head has it
     }
     return ContentsCodec.decode(type, flags, clock, latest, from, borrows);
   }

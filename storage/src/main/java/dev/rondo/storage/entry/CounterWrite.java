@@ -222,7 +222,7 @@ public final class CounterWrite {
         added = added.add(oldest.beyond(tally.included(oldest)));
         summands.remove(oldest);
       }
-      Summand last = own.get(0);
+      Summand last = own.getFirst();
       summands.remove(last);
       summands.add(last.plus(added, tally.included(last), dot, expiry, history));
     }

@@ -336,7 +336,7 @@ public record Entry(
   public void readAllPages() {
     if (elements instanceof TreeElements tree) {
       for (int i = 0; i < tree.size(); i++) {
-        var unused = tree.element(i);
+        var _ = tree.element(i);
       }
     }
   }

@@ -66,7 +66,7 @@ public final class EntryCodec {
     StoredRow row =
         StoredRowCodec.decode(
             from,
-            collection -> {
+            _ -> {
               throw StoreException.corrupt("a row that refers to a tree of another node");
             });
     if (row.body() != null) {

@@ -180,8 +180,8 @@ public record EntryDelta(
    * @param deltas at least one; each was made from the version that the one before made
    */
   public static EntryDelta joined(List<EntryDelta> deltas) {
-    EntryDelta first = deltas.get(0);
-    EntryDelta last = deltas.get(deltas.size() - 1);
+    EntryDelta first = deltas.getFirst();
+    EntryDelta last = deltas.getLast();
     SortedMap<byte[], SingleElement> all = new TreeMap<>(Arrays::compareUnsigned);
     deltas.forEach(delta -> all.putAll(delta.changed));
     return new EntryDelta(

@@ -101,7 +101,7 @@ public final class SingleElement implements Elements {
   /** Siblings in any order; the arrays are owned by the element from now on. */
   static SingleElement ofSiblings(List<Dot> dots, List<byte[]> values) {
     if (dots.size() == 1) {
-      return of(dots.get(0), values.get(0));
+      return of(dots.getFirst(), values.getFirst());
     }
     List<Integer> order = new ArrayList<>(dots.size());
     for (int i = 0; i < dots.size(); i++) {

@@ -185,7 +185,7 @@ record Tally(boolean isField, List<Base> bases, List<Summand> summands) {
             .min(Comparator.comparing(Summand::dot, SingleElement.LATEST_FIRST))
             .orElseThrow()
             .expireAtMillis()
-        : expiryOf(bases.get(0).value, isField);
+        : expiryOf(bases.getFirst().value, isField);
   }
 
   /** The stored form of a number. */

@@ -63,7 +63,7 @@ public final class TreeBuilder {
 
   private void collect(List<Edit> into, byte[] key, byte[] value) {
     Edit edit = Edit.of(key, value);
-    isAscending &= into.isEmpty() || BY_KEY.compare(into.get(into.size() - 1), edit) < 0;
+    isAscending &= into.isEmpty() || BY_KEY.compare(into.getLast(), edit) < 0;
     into.add(edit);
     bytes += EDIT_BYTES + key.length + value.length;
   }

@@ -12,7 +12,7 @@ import dev.rondo.storage.key.Key;
 public record ExpiryRules(PurgePolicy purge, ExpiryListener expired) {
   /** A store without a node: purges all expired rows, keeps tombstones, and notifies nobody. */
   public static final ExpiryRules NONE =
-      new ExpiryRules((key, entry) -> !entry.isTombstone(), (key, entry) -> {});
+      new ExpiryRules((_, entry) -> !entry.isTombstone(), (_, _) -> {});
 
   /**
    * Decides whether an expired row or a tombstone may be removed with its vector clock. Otherwise

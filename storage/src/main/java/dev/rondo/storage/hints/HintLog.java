@@ -216,7 +216,7 @@ public final class HintLog implements HintStore {
                   return collect(rows, target, maxHints, maxBytes);
                 });
     if (!hints.isEmpty()) {
-      of(target).handedOut(hints.get(hints.size() - 1).sequence());
+      of(target).handedOut(hints.getLast().sequence());
     }
     return hints;
   }

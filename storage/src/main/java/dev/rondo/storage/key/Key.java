@@ -97,7 +97,7 @@ public final class Key {
 
   /** Whether the keys of some items are in more than one slot. */
   public static <I> boolean areCrossSlot(List<I> items, Function<I, Key> key) {
-    int first = items.size() < 2 ? 0 : key.apply(items.get(0)).slot();
+    int first = items.size() < 2 ? 0 : key.apply(items.getFirst()).slot();
     for (int i = 1; i < items.size(); i++) {
       if (key.apply(items.get(i)).slot() != first) {
         return true;

@@ -153,7 +153,7 @@ public final class CommitLog implements Log {
 
   @Override
   public void append(Consumer<LogFrame> contents) {
-    PartedFrame counted = new PartedFrame((bytes, length) -> {});
+    PartedFrame counted = new PartedFrame((_, _) -> {});
     contents.accept(counted);
     long size = counted.end();
     long contentBytes = size - LogFrame.HEADER_BYTES - LogFrame.CHECKSUM_BYTES;

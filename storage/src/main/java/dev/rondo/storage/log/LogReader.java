@@ -77,7 +77,7 @@ public final class LogReader {
   }
 
   private long readAll(Receiver receiver) throws IOException {
-    long end = files.isEmpty() ? 0 : files.get(0);
+    long end = files.isEmpty() ? 0 : files.getFirst();
     for (int i = files.size() - 1; i >= 0 && forced == 0; i--) {
       try (FileChannel channel = FileChannel.open(path(i), StandardOpenOption.READ)) {
         forced = forcedInFileHeader(read(channel, 0, CommitLog.FILE_HEADER_BYTES));

@@ -74,7 +74,7 @@ final class Cells {
 
     @GuardedBy("this")
     void close(Slab slab) {
-      Slab last = open.remove(open.size() - 1);
+      Slab last = open.removeLast();
       if (last != slab) {
         last.place = slab.place;
         open.set(slab.place, last);
@@ -154,7 +154,7 @@ final class Cells {
         size.open(newSlab(index, size.cellBytes, budget.takeSlab()));
         size.freeCells += size.cellsInSlab;
       }
-      Slab slab = size.open.get(size.open.size() - 1);
+      Slab slab = size.open.getLast();
       int cell = slab.take(owner);
       size.freeCells--;
       if (slab.isFull()) {

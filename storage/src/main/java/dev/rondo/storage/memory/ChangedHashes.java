@@ -68,10 +68,10 @@ final class ChangedHashes {
   }
 
   synchronized void add(long position, int rowHash) {
-    if (fresh.isEmpty() || fresh.get(fresh.size() - 1).count == CHUNK_ROWS) {
+    if (fresh.isEmpty() || fresh.getLast().count == CHUNK_ROWS) {
       fresh.add(new Chunk());
     }
-    Chunk last = fresh.get(fresh.size() - 1);
+    Chunk last = fresh.getLast();
     last.positions[last.count] = position;
     last.rowHashes[last.count++] = rowHash;
   }

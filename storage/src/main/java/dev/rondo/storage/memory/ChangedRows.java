@@ -41,7 +41,7 @@ public final class ChangedRows {
    */
   ChangedRows(List<Generation> generations) {
     this.generations = generations;
-    this.rows = generations.get(0).rows;
+    this.rows = generations.getFirst().rows;
   }
 
   /** Whether the table's rows were all removed. */
@@ -90,12 +90,12 @@ public final class ChangedRows {
         enter(range + 1);
       }
     }
-    return group.isEmpty() ? null : group.get(group.size() - 1);
+    return group.isEmpty() ? null : group.getLast();
   }
 
   /** Moves past the row that {@link #peek} returned. */
   public void advance() {
-    group.remove(group.size() - 1);
+    group.removeLast();
   }
 
   private void readGroup() {
@@ -104,8 +104,7 @@ public final class ChangedRows {
         nextEntry < entries.length && ChangedHashes.groupOf(entries[nextEntry]) == wanted;
         previous = entries[nextEntry++]) {
       if (entries[nextEntry] != previous) {
-        rows.visit(
-            ChangedHashes.rowHashOf(entries[nextEntry]), (head, index, place) -> add(head, wanted));
+        rows.visit(ChangedHashes.rowHashOf(entries[nextEntry]), (head, _, _) -> add(head, wanted));
       }
     }
     group.sort(ORDER.reversed());

@@ -257,7 +257,7 @@ final class Contents {
   private @Nullable ByteCursor stored(long handle) {
     ByteCursor cell = bytes(handle);
     if (cell != null && isExpanded(handle)) {
-      var unused = cell.skip(cell.getShort());
+      var _ = cell.skip(cell.getShort());
     }
     return cell;
   }

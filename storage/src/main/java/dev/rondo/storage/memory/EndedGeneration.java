@@ -76,7 +76,7 @@ public final class EndedGeneration {
   private void take(int rowHash) {
     rows.visit(
         rowHash,
-        (head, index, place) -> {
+        (head, _, _) -> {
           if (head.generation() != generation.number || head.is(Head.TAKEN)) {
             return true;
           }
@@ -101,8 +101,7 @@ public final class EndedGeneration {
         .forEach(rowHash ->
             rows.visit(
                 rowHash,
-                (head, index, place) ->
-                    !head.is(Head.REMOVED) || head.generation() > generation.number));
+                (head, _, _) -> !head.is(Head.REMOVED) || head.generation() > generation.number));
   }
 
   /** The rows whose contents were objects. */

@@ -50,7 +50,7 @@ final class ExpiryQueue {
       }
       hole = fill(hole, earlier);
     }
-    var unused = fill(hole, size);
+    var _ = fill(hole, size);
     return first;
   }
 

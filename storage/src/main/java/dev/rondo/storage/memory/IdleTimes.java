@@ -19,7 +19,7 @@ public final class IdleTimes {
   IdleTimes(Generations generations, InstantSource clock) {
     this.generations = generations;
     this.clock = clock;
-    var unused = nowSecond();
+    var _ = nowSecond();
   }
 
   /** The last reading of the clock, in seconds since 1970. */
@@ -41,7 +41,7 @@ public final class IdleTimes {
   }
 
   public void setIdleMillis(Key physical, long idleMillis) {
-    var unused =
+    var _ =
         generations
             .current()
             .rows

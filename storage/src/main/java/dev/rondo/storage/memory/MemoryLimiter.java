@@ -26,7 +26,7 @@ public final class MemoryLimiter {
 
   /** Sets the limits, and frees some of what exceeds them; called regularly, not on event loops. */
   public void resize(RowMemory.Limits limits) {
-    var unused = idleTimes.nowSecond();
+    var _ = idleTimes.nowSecond();
     budget.resize(limits.keptBytes(), limits.allBytes());
     // a second turn of the hand over a small memory would only find the same changed rows
     int steps = (int) Math.min(MANY_STEPS, budget.bytes() / MIN_STEP_BYTES);

@@ -28,7 +28,7 @@ public final class PendingExpiries {
         }
         generation.rows.visit(
             place.rowHash(),
-            (head, index, at) -> {
+            (head, _, _) -> {
               if (!head.is(Head.SUPERSEDED | Head.REMOVED)) {
                 due.add(new Due(place.millis(), RowKey.decode(ByteCursor.wrap(head.copyRowKey()))));
               }

@@ -231,7 +231,7 @@ final class RowEditor {
     // an earlier change of this generation that noted nothing has replaced no tree
     ReplacedTrees trees =
         generation.trees.computeIfAbsent(
-            change.key(), key -> new ReplacedTrees(isFirst ? change.before() : StoredRow.ABSENT));
+            change.key(), _ -> new ReplacedTrees(isFirst ? change.before() : StoredRow.ABSENT));
     if (after instanceof TreeElements tree) {
       // The tree shares its pages with the generation that is being written. Counted twice, one
       // busy collection would stop all writers. Half stay counted, because a change copies pages.
@@ -258,7 +258,7 @@ final class RowEditor {
     int rowHash = rows.rowHashOf(key);
     rows.visit(
         rowHash,
-        (head, index, place) -> {
+        (head, index, _) -> {
           if (!head.isOf(key) || head.generation() < change.generation()) {
             return true;
           }

@@ -137,7 +137,7 @@ final class RowEvictor {
   private void shrink(int rowHash) {
     rows.visit(
         rowHash,
-        (head, index, place) -> {
+        (head, _, _) -> {
           head.contents(contents.shrink(head.contents(), rowHash));
           return true;
         });

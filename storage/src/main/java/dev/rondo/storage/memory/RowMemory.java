@@ -145,7 +145,7 @@ public final class RowMemory {
     RowTable rows = generations.current().rows;
     rows.visit(
         rows.rowHashOf(physical),
-        (head, index, place) -> !head.isOf(physical) || !watermark.has(head.generation()));
+        (head, _, _) -> !head.isOf(physical) || !watermark.has(head.generation()));
   }
 
   /**
@@ -159,7 +159,7 @@ public final class RowMemory {
   public void invalidate(Key physical) {
     RowTable rows = generations.current().rows;
     int rowHash = rows.rowHashOf(physical);
-    rows.visit(rowHash, (head, index, place) -> !head.isOf(physical));
+    rows.visit(rowHash, (head, _, _) -> !head.isOf(physical));
     generations.current().trees.remove(physical);
     RowIndex index = rows.indexOf(rowHash);
     index.lock();

@@ -68,7 +68,7 @@ final class RowTable {
     long count = Long.highestOneBit(budget.maxKeptBytes() / KEPT_BYTES_PER_PART);
     this.parts = new RowIndex[(int) Math.max(MIN_PARTS, Math.min(MAX_PARTS, count))];
     this.partShift = ROW_HASH_BITS - Integer.numberOfTrailingZeros(parts.length);
-    Arrays.setAll(parts, i -> new RowIndex(budget, isComplete));
+    Arrays.setAll(parts, _ -> new RowIndex(budget, isComplete));
   }
 
   int rowHashOf(Key key) {

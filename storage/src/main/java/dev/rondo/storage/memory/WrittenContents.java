@@ -23,7 +23,7 @@ final class WrittenContents {
       int stripe = StripedLocks.stripeOf(row.key());
       locks.lock(stripe);
       try {
-        var unused = generation.rows.with(row.key(), head -> release(generation, row, head, pages));
+        var _ = generation.rows.with(row.key(), head -> release(generation, row, head, pages));
       } finally {
         locks.unlock(stripe);
       }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class BodyMover {
   /** Decides how a moved body is stored. It runs under the lock of the body's key. */
   public interface Recoder {
-    Recoder COPY = (record, body) -> null;
+    Recoder COPY = (_, _) -> null;
 
     /** The body's new stored form; null if it is to be copied as it is. */
     byte @Nullable [] recode(BodyRecord record, Body body);
@@ -74,7 +74,7 @@ public final class BodyMover {
       return;
     }
     Loaded head = head(record.key());
-    var unused =
+    var _ =
         lookup.whileLocked(
             head,
             row -> {

@@ -143,7 +143,7 @@ public final class BodySampler {
       sources.set(physical.database());
       bytes += body.length;
       int kind = kindOf(physical, Objects.requireNonNull(row.body()));
-      List<Key> keys = byKind.computeIfAbsent(kind, unused -> new ArrayList<>());
+      List<Key> keys = byKind.computeIfAbsent(kind, _ -> new ArrayList<>());
       keys.add(physical);
       if (keys.size() == TRIAL_BODIES
           && !DictionaryTrainer.areCompressible(keys.stream().map(plain::get).toList())) {

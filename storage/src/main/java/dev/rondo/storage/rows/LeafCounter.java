@@ -83,7 +83,7 @@ public final class LeafCounter {
       }
       locks.awaitChanges();
       while (!open.isEmpty()) {
-        var unused =
+        var _ =
             scanner.scan(
                 lastSlot,
                 true,
@@ -93,7 +93,7 @@ public final class LeafCounter {
                 });
         open.forEach((counting, from) -> {
           if (from.length == 0) {
-            var unusedResult = leaves.finish(counting);
+            var _ = leaves.finish(counting);
           }
         });
         open.values().removeIf(from -> from.length == 0);

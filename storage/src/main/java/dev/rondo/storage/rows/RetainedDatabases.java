@@ -151,7 +151,7 @@ public final class RetainedDatabases implements FlushedRows {
     ChunkScanner.Range range =
         new ChunkScanner.Range(
             id -> ids.get(id) ? id : -1, ScanChunk.slotOf(cursor), lastSlot, true);
-    ScanChunk chunk = scanner.scan(range, cursor, maxRows, changed -> {});
+    ScanChunk chunk = scanner.scan(range, cursor, maxRows, _ -> {});
     rows.forEach(this::requireRetained);
     return chunk;
   }
@@ -193,7 +193,7 @@ public final class RetainedDatabases implements FlushedRows {
   }
 
   public void discardAll() {
-    change(retention -> Retention.NONE);
+    change(_ -> Retention.NONE);
   }
 
   private void change(UnaryOperator<Retention> change) {

@@ -149,7 +149,7 @@ public final class RowLookup {
     boolean serves = known != null && known.serves(needsElements);
     return new Loaded(
         physical,
-        known != null && serves ? known : read(physical, known, needsElements, (row, body) -> {}),
+        known != null && serves ? known : read(physical, known, needsElements, (_, _) -> {}),
         version);
   }
 

@@ -242,7 +242,7 @@ public final class RowOperations {
   private void readPages(Loaded loaded, Mutation<?> mutation) {
     try (StoreTransaction.Held held = pages.hold(loaded.key(), loaded.row())) {
       if (isUnchanged(loaded)) {
-        var unused = mutation.apply(held.entry());
+        var _ = mutation.apply(held.entry());
       }
     } catch (RuntimeException refused) {
       // if it fails again under the lock, that failure is returned
@@ -452,7 +452,7 @@ public final class RowOperations {
     while (true) {
       DatabaseMap map = databases.current();
       Range range = Range.ofDatabase(database, map.physical(database));
-      ScanChunk chunk = scanner.scan(range, cursor, maxRows, changed -> {});
+      ScanChunk chunk = scanner.scan(range, cursor, maxRows, _ -> {});
       if (map == databases.current()) {
         return chunk;
       }
@@ -463,7 +463,7 @@ public final class RowOperations {
     while (true) {
       DatabaseMap map = databases.current();
       Range range = new Range(map::logical, firstSlot, lastSlot, true);
-      ScanChunk chunk = scanner.scan(range, cursor, maxRows, changed -> {});
+      ScanChunk chunk = scanner.scan(range, cursor, maxRows, _ -> {});
       if (map == databases.current()) {
         return chunk;
       }

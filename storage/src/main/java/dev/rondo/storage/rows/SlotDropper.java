@@ -44,7 +44,7 @@ public final class SlotDropper {
   /** Drops the next rows; for a thread that may wait for the disk. */
   public Step step(int firstSlot, int lastSlot, long cursor) {
     Range range = new Range(id -> databases.isInUse(id) ? id : -1, firstSlot, lastSlot, true);
-    ScanChunk chunk = scanner.scan(range, cursor, STEP_ROWS, changed -> {});
+    ScanChunk chunk = scanner.scan(range, cursor, STEP_ROWS, _ -> {});
     long dropped = 0;
     for (ScanChunk.Row row : chunk.rows()) {
       dropped += drop(row.key()) ? 1 : 0;
@@ -54,7 +54,7 @@ public final class SlotDropper {
 
   /** Purges one row, if it exists. Rows of flushed databases are left to the purger. */
   public boolean drop(Key physical) {
-    return dropIf(physical, entry -> true);
+    return dropIf(physical, _ -> true);
   }
 
   /** Purges one row if its version meets a condition, which is tested under the row's lock. */

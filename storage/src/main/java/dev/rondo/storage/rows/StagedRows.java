@@ -113,7 +113,7 @@ final class StagedRows implements StoreTransaction.Rows {
     if (entry != null
         && canMove(entry)
         && !operations.isEmpty()
-        && operations.get(operations.size() - 1) instanceof RowChange last
+        && operations.getLast() instanceof RowChange last
         && last.kind() == RowChange.Kind.REMOVE
         && last.before().entry().elements() == entry.elements()) {
       RowChange move =

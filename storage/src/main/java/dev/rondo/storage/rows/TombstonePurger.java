@@ -50,7 +50,7 @@ public final class TombstonePurger {
       int firstSlot, int lastSlot, long cursor, BiPredicate<Key, Entry> mayGo) {
     long[] versions = locks.versions();
     Range range = new Range(id -> databases.isInUse(id) ? id : -1, firstSlot, lastSlot, true);
-    ScanChunk chunk = scanner.scan(range, cursor, CHUNK_ROWS, changed -> {});
+    ScanChunk chunk = scanner.scan(range, cursor, CHUNK_ROWS, _ -> {});
     List<ScanChunk.Row> scanned = new ArrayList<>(chunk.rows().size());
     int purged = 0;
     for (ScanChunk.Row row : chunk.rows()) {

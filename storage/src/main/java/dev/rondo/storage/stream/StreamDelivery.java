@@ -30,7 +30,7 @@ public record StreamDelivery(long deliveredMillis, long deliveries, byte[] consu
       long deliveries = Varint.read(from);
       byte[] consumer = from.getBytes(from.remaining());
       return new StreamDelivery(deliveredMillis, deliveries, consumer);
-    } catch (BufferUnderflowException e) {
+    } catch (BufferUnderflowException _) {
       throw StoreException.corrupt("not a pending entry of a stream");
     }
   }

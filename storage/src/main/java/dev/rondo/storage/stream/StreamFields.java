@@ -64,7 +64,7 @@ public final class StreamFields {
         part.at(from.position(), length);
         from.position(from.position() + length);
       }
-    } catch (BufferUnderflowException e) {
+    } catch (BufferUnderflowException _) {
       throw StoreException.corrupt("not an entry of a stream");
     }
   }

@@ -24,7 +24,7 @@ public final class DraftMarkers {
 
   /** Deletes the drafts that a crash has left, except the collections that the log gave to rows. */
   public static void discardAll(Table table, Set<Long> attached) {
-    var unused =
+    var _ =
         table.walkUntil(
             Family.META,
             END,

@@ -52,7 +52,7 @@ public final class MetaChanges {
     }
     List<OfMeta> taken = List.copyOf(waiting);
     table.write(batch -> taken.forEach(operation -> add(operation, batch)));
-    taken.forEach(written -> waiting.remove());
+    taken.forEach(_ -> waiting.remove());
   }
 
   private void add(OfMeta operation, Table.Batch into) {

@@ -91,7 +91,7 @@ public final class MetaRows {
   }
 
   private static void forEachSlot(Table table, byte[] name, OfSlot each) {
-    var unused =
+    var _ =
         table.walkOnce(
             Family.META,
             rows -> {
@@ -122,7 +122,7 @@ public final class MetaRows {
           }
           int tombstones = value.getInt();
           long[] sums = new long[SlotLeaves.COUNT];
-          Arrays.setAll(sums, leaf -> value.getLong());
+          Arrays.setAll(sums, _ -> value.getLong());
           into.set(slot, new SlotLeaves(sums, tombstones));
         });
     table.write(

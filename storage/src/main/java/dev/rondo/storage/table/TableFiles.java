@@ -54,7 +54,7 @@ public final class TableFiles {
   public static boolean restoreCurrent(Path directory) throws IOException {
     List<String> manifests = named(directory, "MANIFEST-\\d+");
     if (manifests.size() == 1) {
-      byte[] line = (manifests.get(0) + "\n").getBytes(StandardCharsets.US_ASCII);
+      byte[] line = (manifests.getFirst() + "\n").getBytes(StandardCharsets.US_ASCII);
       DurableFiles.write(current(directory), line);
     }
     return manifests.size() == 1;

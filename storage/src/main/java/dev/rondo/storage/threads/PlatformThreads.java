@@ -106,7 +106,7 @@ public final class PlatformThreads implements StoreThreads {
   private static void submit(ExecutorService pool, Task task, Runnable work) {
     try {
       pool.execute(() -> runLogged("operation", work));
-    } catch (RejectedExecutionException e) {
+    } catch (RejectedExecutionException _) {
       task.fail(
           pool.isShutdown()
               ? StoreException.closed()
@@ -124,7 +124,7 @@ public final class PlatformThreads implements StoreThreads {
   @Override
   public void every(long periodMillis, String what, Runnable work) {
     // failures are logged by runLogged, so the future is not needed
-    var unused =
+    var _ =
         scheduler.scheduleWithFixedDelay(
             () -> runLogged(what, work), periodMillis, periodMillis, TimeUnit.MILLISECONDS);
   }
@@ -148,7 +148,7 @@ public final class PlatformThreads implements StoreThreads {
     return new Serial() {
       @Override
       public void executeAfter(long millis, Runnable task) {
-        var unused = thread.schedule(() -> runLogged(name, task), millis, TimeUnit.MILLISECONDS);
+        var _ = thread.schedule(() -> runLogged(name, task), millis, TimeUnit.MILLISECONDS);
       }
 
       @Override
@@ -185,8 +185,8 @@ public final class PlatformThreads implements StoreThreads {
     boolean interrupted = false;
     while (!thread.isTerminated()) {
       try {
-        var unused = thread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
-      } catch (InterruptedException e) {
+        var _ = thread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
+      } catch (InterruptedException _) {
         interrupted = true;
       }
     }
@@ -211,7 +211,7 @@ public final class PlatformThreads implements StoreThreads {
           || !longWorker.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
         LOG.error("operations are still in progress after {} seconds", CLOSE_SECONDS);
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       interrupted = true;
       LOG.warn("interrupted while waiting for operations to end");
     }

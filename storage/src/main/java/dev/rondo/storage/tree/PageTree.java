@@ -169,7 +169,7 @@ public final class PageTree {
       parts.add(part);
       place += part.size();
     }
-    return parts.size() == 1 ? parts.get(0).trimmed() : ElementRun.concat(parts);
+    return parts.size() == 1 ? parts.getFirst().trimmed() : ElementRun.concat(parts);
   }
 
   private Spot spotAt(int place) {

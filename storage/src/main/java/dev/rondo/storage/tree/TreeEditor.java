@@ -53,7 +53,7 @@ final class TreeEditor {
     if (top.isEmpty()) {
       return leaf(ElementRun.EMPTY);
     }
-    PageRef newRoot = top.get(0);
+    PageRef newRoot = top.getFirst();
     while (newRoot.page(source) instanceof Inner inner && inner.children().length == 1) {
       drop(newRoot);
       newRoot = inner.children()[0];
@@ -116,7 +116,7 @@ final class TreeEditor {
     if (page instanceof Inner inner) {
       drop(ref);
       List<PageRef> children = new ArrayList<>(Arrays.asList(inner.children()));
-      children.addAll(appended(children.remove(children.size() - 1), run));
+      children.addAll(appended(children.removeLast(), run));
       return innerPages(children, inner.overLeaves());
     }
     List<PageRef> pages = leaves(run);
@@ -183,7 +183,7 @@ final class TreeEditor {
           edited(old, to - from == edits.size() ? edits : edits.subList(from, to));
       summary =
           summary != null && canStandIn(pages, old)
-              ? summary.replacing(old.summary(), pages.get(0).summary())
+              ? summary.replacing(old.summary(), pages.getFirst().summary())
               : null;
       after = replaced(after, child + after.length - before.length, pages);
       from = to;
@@ -200,8 +200,8 @@ final class TreeEditor {
   /** Whether some pages replace another without changing the size of its parent. */
   private static boolean canStandIn(List<PageRef> pages, PageRef old) {
     return pages.size() == 1
-        && !isSmall(pages.get(0))
-        && pages.get(0).firstKey().length == old.firstKey().length;
+        && !isSmall(pages.getFirst())
+        && pages.getFirst().firstKey().length == old.firstKey().length;
   }
 
   /** A copy with other pages in place of one. A list would read each child to check its class. */

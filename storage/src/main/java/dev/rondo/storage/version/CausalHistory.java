@@ -148,7 +148,7 @@ public record CausalHistory(
   public boolean skips(Dot dot) {
     List<Gap> own = gaps.stream().filter(gap -> gap.actor == dot.actor()).toList();
     return own.stream().anyMatch(gap -> gap.seen < dot.counter() && dot.counter() < gap.counter)
-        || (own.size() == MAX_GAPS && dot.counter() < own.get(0).counter);
+        || (own.size() == MAX_GAPS && dot.counter() < own.getFirst().counter);
   }
 
   /** The last term before which an actor's writes may have failed; 0 for none. */

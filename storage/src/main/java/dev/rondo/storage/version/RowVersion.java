@@ -208,7 +208,7 @@ public final class RowVersion {
 
   /** The write intent of any transaction that may change this version; null for none. */
   public @Nullable WriteIntent intent() {
-    return intent(region -> true);
+    return intent(_ -> true);
   }
 
   /** The write intent of a transaction of some {@linkplain WriteIntent#region regions}, or null. */

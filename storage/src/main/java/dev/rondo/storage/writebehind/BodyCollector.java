@@ -257,7 +257,7 @@ public final class BodyCollector {
         files += evacuation.empty(file) ? 1 : 0;
       }
     }
-    var unused = evacuation.finish();
+    var _ = evacuation.finish();
     if (files == 0) {
       if (bodies.segments().stream().anyMatch(range::overlaps)) {
         LOG.warn("some values were not compressed anew: the disk is too full, or they are corrupt");
@@ -294,7 +294,7 @@ public final class BodyCollector {
     deleteEmptied();
     commits.commitAndWait(); // only committed changes are counted
     recountIfIncomplete();
-    var unused = beginRound();
+    var _ = beginRound();
     empty(choose(IDLE_SHARE, wantedBytes));
     deleteEmptied();
   }
@@ -421,7 +421,7 @@ public final class BodyCollector {
     Evacuation ending = emptied;
     emptied = null;
     if (ending != null) {
-      var unused = ending.finish();
+      var _ = ending.finish();
     }
   }
 
@@ -453,7 +453,7 @@ public final class BodyCollector {
                 Arrays.setAll(
                     missingBytes, i -> files.get(i).bytes() - garbage.bytesOf(files.get(i)));
               },
-              (row, body) -> {
+              (_, body) -> {
                 users.add(body);
                 int found = Arrays.binarySearch(starts, body.id());
                 int index = found >= 0 ? found : -found - 2;

@@ -154,7 +154,7 @@ public final class DictionaryLearner implements Compression {
       if (newWrites() < minSamples) {
         writer.writeAll(); // without recent writes, the sample comes from the table
       }
-      var unused = learn(true);
+      var _ = learn(true);
     }
   }
 
@@ -163,7 +163,7 @@ public final class DictionaryLearner implements Compression {
   private void beginRewrite(int requests) {
     writer.writeAll(); // waits for the writes that use a retired dictionary, and serves the sampler
     try {
-      var unused = learn(false);
+      var _ = learn(false);
     } finally {
       collector.rewriteAll();
       rewrites.addAndGet(-requests);

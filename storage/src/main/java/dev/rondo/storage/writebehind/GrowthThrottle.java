@@ -71,7 +71,7 @@ public final class GrowthThrottle {
         .pauseEnds()
         .compute(
             physical,
-            (key, end) -> {
+            (_, end) -> {
               double begin = end == null ? elapsed : Math.max(end, elapsed);
               return Math.min(begin + pause, elapsed + MAX_PAUSE_MILLIS);
             });

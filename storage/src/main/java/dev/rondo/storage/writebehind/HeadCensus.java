@@ -38,7 +38,7 @@ public final class HeadCensus {
           endGeneration.run();
         },
         () -> cursor.add(table.cursor(Family.ROWS, null, true)));
-    try (Table.Cursor heads = cursor.get(0)) {
+    try (Table.Cursor heads = cursor.getFirst()) {
       RowWalk rows = new RowWalk(heads, unreadable);
       for (boolean more = rows.seek(new byte[0]); more && !isCancelled; more = rows.next()) {
         Body body = rows.body();

@@ -206,7 +206,7 @@ public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
     restoreRows();
     StoredRow before = memory.get(key, false);
     if (before == null && (change.delta() != null || waiting.containsKey(key))) {
-      waiting.computeIfAbsent(key, first -> new ArrayList<>(1)).add(change);
+      waiting.computeIfAbsent(key, _ -> new ArrayList<>(1)).add(change);
     } else {
       apply(key, change, before);
     }

@@ -302,6 +302,7 @@ public final class TableWriter implements AutoCloseable {
       }
     }
     LOG.warn(
-        "the last changes are in the log alone, and are read from it next time", failures.get(0));
+        "the last changes are in the log alone, and are read from it next time",
+        failures.getFirst());
   }
 }

@@ -154,7 +154,7 @@ final class BackgroundBudgetTest {
     running.add(BACKUP);
     for (double spare : new double[] {0.6, 0.2, 0.8}) {
       spareCpus = spare;
-      var unused = run(5);
+      var _ = run(5);
       assertThat(run(20).get(BACKUP)).isBetween(0.6 * spare, 1.05 * spare);
     }
     assertThat(isStarved(BACKUP)).isFalse();
@@ -179,7 +179,7 @@ final class BackgroundBudgetTest {
   void stalledEventLoopIsNoSignThatClientsHaveGone() {
     running.add(BACKUP);
     spareCpus = 0.2;
-    var unused = run(5);
+    var _ = run(5);
     hasClients = false;
     isStalled = true;
     assertThat(run(2).get(BACKUP)).isLessThan(0.2);
@@ -192,7 +192,7 @@ final class BackgroundBudgetTest {
     follow();
     CompletableFuture<Boolean> due = new CompletableFuture<>();
     budget.of(BACKUP).whenDue(() -> due.complete(true));
-    var unused = run(2);
+    var _ = run(2);
     assertThat(due).isDone();
   }
 
@@ -200,7 +200,7 @@ final class BackgroundBudgetTest {
   void redundancyComesFirstAndEachJobHasItsMinimum() {
     spareCpus = 0.5;
     running.addAll(List.of(HINTS, MOVES, BACKUP));
-    var unused = run(5);
+    var _ = run(5);
     Map<BackgroundJob, Double> cpus = run(20);
     assertThat(cpus.get(HINTS)).isGreaterThan(0.2);
     assertThat(cpus.get(MOVES)).isCloseTo(3 * MINIMUM_CPUS, within(0.02));

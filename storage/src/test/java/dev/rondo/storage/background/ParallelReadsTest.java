@@ -17,7 +17,7 @@ class ParallelReadsTest {
         Proxy.newProxyInstance(
             StoreThreads.class.getClassLoader(),
             new Class<?>[] {StoreThreads.class},
-            (proxy, method, arguments) ->
+            (_, method, arguments) ->
                 switch (method.getName()) {
                   case "cpus" -> 8;
                   case "nanoTime" -> 0L;

@@ -59,7 +59,7 @@ class BackpressureTest {
   void isStalledWhileTheTableTakesNothingForLong() {
     backpressure.secondPassed();
     assertThat(backpressure.isStalled()).isFalse();
-    IntStream.range(0, 20).forEach(second -> backpressure.secondPassed());
+    IntStream.range(0, 20).forEach(_ -> backpressure.secondPassed());
     assertThat(backpressure.isStalled()).isTrue();
     full.set(false);
     backpressure.tableWritten();
@@ -74,7 +74,7 @@ class BackpressureTest {
     backpressure.tableFailed(StoreException.io("flush: no space", new Exception()));
     assertThat(backpressure.park(later)).isTrue();
     for (Change change : new Change[] {parked, later}) {
-      assertThat(change.outcome.handle((done, failure) -> failure).join())
+      assertThat(change.outcome.handle((_, failure) -> failure).join())
           .isInstanceOfSatisfying(
               StoreException.class,
               e -> {

@@ -84,7 +84,7 @@ class CommitQueueTest implements CommitQueue.Outcomes {
   }
 
   private void done() {
-    assertThat(queue.commit(failure -> {})).isEqualTo(Commit.DONE);
+    assertThat(queue.commit(_ -> {})).isEqualTo(Commit.DONE);
   }
 
   /** Commits a change on another thread, and waits until the sink holds its write. */
@@ -243,7 +243,7 @@ class CommitQueueTest implements CommitQueue.Outcomes {
     for (int i = 0; i < 100; i++) {
       int number = i;
       append(1);
-      queue.commit(failure -> order.add(number));
+      queue.commit(_ -> order.add(number));
     }
     gate.countDown();
     await().until(() -> order.size() == 100);
@@ -271,7 +271,7 @@ class CommitQueueTest implements CommitQueue.Outcomes {
   void aFailureReachesTheWriterAndEveryThreadOnce() throws InterruptedException {
     append(10);
     sink.failing = true;
-    assertThatThrownBy(() -> queue.commit(failure -> {}))
+    assertThatThrownBy(() -> queue.commit(_ -> {}))
         .isInstanceOfSatisfying(
             StoreException.class, e -> assertThat(e.kind()).isEqualTo(StoreException.Kind.IO));
     assertThat(lost).hasSize(1);
@@ -282,8 +282,8 @@ class CommitQueueTest implements CommitQueue.Outcomes {
           List<String> outcomes = new ArrayList<>();
           for (int i = 0; i < 2; i++) {
             try {
-              outcomes.add(queue.commit(failure -> {}).toString());
-            } catch (StoreException e) {
+              outcomes.add(queue.commit(_ -> {}).toString());
+            } catch (StoreException _) {
               outcomes.add("failed");
             }
           }
@@ -300,7 +300,7 @@ class CommitQueueTest implements CommitQueue.Outcomes {
   void changesAreAcceptedAgainWhenTheLogCanBeWritten() {
     append(10);
     sink.failing = true;
-    assertThatThrownBy(() -> queue.commit(failure -> {})).isInstanceOf(StoreException.class);
+    assertThatThrownBy(() -> queue.commit(_ -> {})).isInstanceOf(StoreException.class);
     queue.tryAgain();
     assertThatThrownBy(() -> append(10)).isInstanceOf(StoreException.class);
     sink.failing = false;

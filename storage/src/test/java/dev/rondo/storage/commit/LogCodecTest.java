@@ -333,7 +333,7 @@ class LogCodecTest {
     String root = "0107" + "000000000000000a" + "00" + "1122334455667788" + "010105000002";
     String row = version + "0000000000000005" + root;
     Entry entry =
-        StoredRowCodec.decode(ByteCursor.wrap(HexFormat.of().parseHex(row)), id -> PageSource.NONE)
+        StoredRowCodec.decode(ByteCursor.wrap(HexFormat.of().parseHex(row)), _ -> PageSource.NONE)
             .entry();
     assertThat(written(RowChange.attach(KEY, StoredRow.ABSENT, entry)))
         .isEqualTo("0b03016b" + "00000039" + row + " [attach 3/k 9]");

@@ -172,7 +172,7 @@ class DictionariesTest {
   @Test
   void learnsFromIdenticalValues() {
     try (Dictionaries dictionaries = open()) {
-      assertThat(dictionaries.learn(() -> sample(i -> new byte[300]), true)).isTrue();
+      assertThat(dictionaries.learn(() -> sample(_ -> new byte[300]), true)).isTrue();
       assertThat(dictionaries.recompress(KEY, new byte[300])).hasSizeLessThan(40);
     }
   }

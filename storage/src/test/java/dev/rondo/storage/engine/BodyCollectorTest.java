@@ -127,7 +127,7 @@ class BodyCollectorTest {
 
   @Test
   void readsOnlyTheHeadsOfTheLiveBodiesInItsFile() {
-    var unused = bodies().segments(); // ends the file
+    var _ = bodies().segments(); // ends the file
     IntStream.range(0, 20 * KEYS).forEach(i -> store.set("other" + i, DATA));
     store.writeTable();
     store.evict();
@@ -180,7 +180,7 @@ class BodyCollectorTest {
 
   @Test
   void wrongCountLosesNothing() {
-    BodyLog.Segment file = bodies().segments().get(0);
+    BodyLog.Segment file = bodies().segments().getFirst();
     bodies().garbage().correct(file, file.bytes() - bodies().garbage().bytesOf(file));
     collect();
     assertThat(bodies().has(file)).isFalse();
@@ -190,7 +190,7 @@ class BodyCollectorTest {
   /** A head whose file was lost may name the position of another key's body. */
   @Test
   void markOfAnotherKeyLosesNothing() {
-    BodyLog.Segment file = bodies().segments().get(0);
+    BodyLog.Segment file = bodies().segments().getFirst();
     bodies().garbage().mark(key("lost its file"), body("k7"));
     collect();
     assertThat(bodies().has(file)).isFalse();
@@ -199,7 +199,7 @@ class BodyCollectorTest {
 
   @Test
   void replacementThatWasRolledBackLeavesNoMark() {
-    BodyLog.Segment file = bodies().segments().get(0);
+    BodyLog.Segment file = bodies().segments().getFirst();
     store.get("k7");
     CompletableFuture.runAsync(() -> loseChangeOf("k7")).join();
     store.store.parts().commits.skipEarlierFailures();
@@ -239,7 +239,7 @@ class BodyCollectorTest {
       store.set("k" + i, i + DATA);
       store.set("k" + i, i + DATA);
       store.commit();
-      var unused = bodies().segments(); // ends the file
+      var _ = bodies().segments(); // ends the file
     }
     long before = diskBytes();
     Thread caller = Thread.currentThread();
@@ -265,7 +265,7 @@ class BodyCollectorTest {
   @Test
   void badSectorInGarbageKeepsNoFile() throws IOException {
     Path file = onlyFile();
-    store.bodies.badSector = bodies().segments().get(0).start() + 5000;
+    store.bodies.badSector = bodies().segments().getFirst().start() + 5000;
     collect();
     assertThat(file).doesNotExist();
     assertWhole(store, 0);
@@ -465,13 +465,13 @@ class BodyCollectorTest {
     }
     StoreParts parts = store.store.parts();
     Body body = body("k0");
-    var unused = parts.bodies.segments(); // the next body begins a file
+    var _ = parts.bodies.segments(); // the next body begins a file
     RowPublisher publisher =
         new RowPublisher(
             parts.locks, parts.open, parts.bodies, parts.memory, parts.databases, parts.unreadable);
     BodyMover mover = new BodyMover(parts.bodies, parts.lookup, publisher, parts.databases);
     BodyRecord record = parts.bodies.read(body.id(), body.recordBytes());
-    mover.moves(mover.head(key("k0")), body.id(), record, BodyMover.Recoder.COPY, length -> {});
+    mover.moves(mover.head(key("k0")), body.id(), record, BodyMover.Recoder.COPY, _ -> {});
     store.commit();
     store.mutate(key("k0"), store.touching(LATER)); // its record names the new place
     store.commit();
@@ -480,7 +480,7 @@ class BodyCollectorTest {
     try (Stream<Path> files = Files.list(crashed.resolve("bodies"))) {
       List<Path> lost = files.filter(file -> !old.contains(file.getFileName())).toList();
       assertThat(lost).hasSize(1);
-      Files.delete(lost.get(0));
+      Files.delete(lost.getFirst());
     }
     try (TestStore reopened = TestStore.open(crashed)) {
       assertWhole(reopened, 0);

@@ -33,7 +33,7 @@ class BulkReadsTest {
       store.set("k" + i, i + DATA);
       if (i == KEYS / 2) {
         store.commit();
-        var unused = store.store.parts().bodies.segments();
+        var _ = store.store.parts().bodies.segments();
       }
     }
     store.writeTable();

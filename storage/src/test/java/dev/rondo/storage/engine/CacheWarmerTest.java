@@ -65,7 +65,7 @@ class CacheWarmerTest {
         store.store.setIdleMillis(key("s" + i), i < RECENT ? 0 : HOUR);
       }
       store.commit();
-      var unused = warmer(store);
+      var _ = warmer(store);
       run(2);
     }
   }
@@ -84,7 +84,7 @@ class CacheWarmerTest {
   void loadsInStepsWithRecentSessionsFirstAndKeepsIdleTimes() {
     useSessions();
     try (TestStore store = open(64)) {
-      var unused = warmer(store);
+      var _ = warmer(store);
       run(1);
       assertThat(cached(store, RECENT)).isEqualTo(RECENT);
       assertThat(cached(store, SESSIONS)).isEqualTo(CacheWarmer.STEP_ROWS);
@@ -99,7 +99,7 @@ class CacheWarmerTest {
   void stopsBeforeTheCacheIsFull() {
     useSessions();
     try (TestStore store = open(2)) {
-      var unused = warmer(store);
+      var _ = warmer(store);
       run(20);
       assertThat(cached(store, RECENT)).isEqualTo(RECENT);
       assertThat(cached(store, SESSIONS)).isLessThan(SESSIONS / 2);
@@ -112,7 +112,7 @@ class CacheWarmerTest {
     try (TestStore store = open(64)) {
       store.set("s1", "new");
       store.mutate(key("s2"), TestStore.purging());
-      var unused = warmer(store);
+      var _ = warmer(store);
       run(20);
       assertThat(store.get("s1")).isEqualTo("new");
       assertThat(store.get("s2")).isNull();
@@ -143,7 +143,7 @@ class CacheWarmerTest {
     Files.write(directory.resolve(CacheWarmer.FILE), bytes);
     try (TestStore store = open(64)) {
       store.set("s1", VALUE);
-      var unused = warmer(store);
+      var _ = warmer(store);
       run(2);
       assertThat(saved().size()).isEqualTo(1);
     }

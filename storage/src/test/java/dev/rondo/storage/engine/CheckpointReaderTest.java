@@ -86,7 +86,7 @@ class CheckpointReaderTest {
       RowVersion clock = RowVersion.EMPTY.increment(store.store.actor());
       Dot dot = new Dot(store.store.actor(), 1, 77);
       Entry hash = new Entry(DataType.HASH, clock, Entry.NO_EXPIRY, 0, MapElements.of(edits, dot));
-      store.mutate(key("hash"), stored -> Mutation.Outcome.put(true, hash));
+      store.mutate(key("hash"), _ -> Mutation.Outcome.put(true, hash));
       Entry read = row(read(checkpointOf(store)), key("hash"));
       MapElements fields = (MapElements) read.elements();
       assertThat(fields.size()).isEqualTo(FIELDS);

@@ -72,7 +72,7 @@ class ColdReadTest {
           IntStream.rangeClosed(0, Store.MAX_KEYS_ON_LOOP).mapToObj(i -> key("k" + i)).toList();
       keys.forEach(key -> store.mutate(key, store.incrementing()));
       store.commit();
-      StoreTransaction<String> thread = rows -> Thread.currentThread().getName();
+      StoreTransaction<String> thread = _ -> Thread.currentThread().getName();
 
       assertThat(store.transact(keys, thread)).startsWith("rondo-store-");
       assertThat(store.transact(keys.subList(1, keys.size()), thread))
@@ -112,7 +112,7 @@ class ColdReadTest {
       try {
         for (int i = 0; i < 2 * settings.readThreads(); i++) {
           CompletableFuture<Boolean> scan = new CompletableFuture<>();
-          Completion<ScanChunk> slow = TestStore.borrowing(scan, chunk -> released.join());
+          Completion<ScanChunk> slow = TestStore.borrowing(scan, _ -> released.join());
           store.store.scanSlots(0, Slots.COUNT - 1, ScanChunk.END, 10, slow);
           scans.add(scan);
         }

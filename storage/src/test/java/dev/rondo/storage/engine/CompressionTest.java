@@ -54,7 +54,7 @@ class CompressionTest extends CompressionTestCase {
     try (TestStore plain = TestStore.open(directory.resolve("plain"))) {
       for (String key : model.keySet()) {
         Entry entry = Objects.requireNonNull(store.read(key(key)));
-        plain.mutate(key(key), none -> Mutation.Outcome.put(true, entry));
+        plain.mutate(key(key), _ -> Mutation.Outcome.put(true, entry));
       }
       rewrite();
       assertThat(store.store.bytes(0)).isEqualTo(plain.store.bytes(0));
@@ -151,7 +151,7 @@ class CompressionTest extends CompressionTestCase {
 
   private String retained(String key) {
     try (var held =
-        parts().retained.read(parts().retained.retention().flushed().get(0), key(key))) {
+        parts().retained.read(parts().retained.retention().flushed().getFirst(), key(key))) {
       return TestStore.text(held.entry());
     }
   }
@@ -378,7 +378,7 @@ class CompressionTest extends CompressionTestCase {
           store
               .store
               .bulkReads()
-              .scanBodies(slots, cursor, 20_000, (key, entry) -> all.add(TestStore.text(entry)));
+              .scanBodies(slots, cursor, 20_000, (_, entry) -> all.add(TestStore.text(entry)));
       assertThat(all.size() - before).isLessThan(60);
     } while (cursor != 0);
     assertThat(all).containsExactlyInAnyOrderElementsOf(model.values());

@@ -21,7 +21,7 @@ final class ControlledTable implements Table {
   private final Table inner;
 
   /** Runs when a value was read, before it is returned. */
-  volatile Consumer<Family> afterRead = family -> {};
+  volatile Consumer<Family> afterRead = _ -> {};
 
   /** Runs before each batch of the table's writer, and before each flush. */
   volatile Runnable beforeWrite = () -> {};
@@ -36,7 +36,7 @@ final class ControlledTable implements Table {
   final LongAdder rowCursors = new LongAdder();
 
   /** Receives the key of each row that was read alone. */
-  volatile Consumer<byte[]> afterRowRead = key -> {};
+  volatile Consumer<byte[]> afterRowRead = _ -> {};
 
   ControlledTable(Table inner) {
     this.inner = inner;

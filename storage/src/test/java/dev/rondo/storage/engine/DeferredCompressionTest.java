@@ -101,7 +101,7 @@ class DeferredCompressionTest extends CompressionTestCase {
     write("sparse", 0, 100);
     IntStream.range(1, 100).forEach(i -> delete("sparse" + i));
     store.commit();
-    var unused = parts().bodies.segments(); // ends the file
+    var _ = parts().bodies.segments(); // ends the file
     write("early", 0, 1000);
     store.compressing();
     tickUntil(() -> compressed("early") == 1000);
@@ -116,7 +116,7 @@ class DeferredCompressionTest extends CompressionTestCase {
     write("early", 0, 33_000);
     long plainBytes = parts().bodies.diskBytes();
     assertThat(plainBytes).isGreaterThan(StoreLimits.BODY_FILE_BYTES);
-    var unused = parts().bodies.segments(); // ends the file
+    var _ = parts().bodies.segments(); // ends the file
     store.compressing();
     tickUntil(() -> stats().currentDictionary() == 1 && !stats().isRewriting());
     tick(3);
@@ -160,7 +160,7 @@ class DeferredCompressionTest extends CompressionTestCase {
     synchronized (parts().learner) {
       store.set("first", "x".repeat(2000));
       store.commit();
-      store.bodies.badSector = parts().bodies.segments().get(0).start();
+      store.bodies.badSector = parts().bodies.segments().getFirst().start();
       write("later", 0, 1000);
     }
     tickUntil(() -> compressed("later") == 1000);

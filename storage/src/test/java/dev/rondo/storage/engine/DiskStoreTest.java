@@ -72,7 +72,7 @@ class DiskStoreTest {
       assertThatThrownBy(() ->
               store.mutate(
                   key("k"),
-                  stored -> {
+                  _ -> {
                     throw new IllegalStateException("no");
                   }))
           .hasMessage("no");

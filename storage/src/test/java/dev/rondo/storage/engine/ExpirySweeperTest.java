@@ -43,7 +43,7 @@ class ExpirySweeperTest {
   private final List<Key> expired = new ArrayList<>();
   private final Set<Key> kept = ConcurrentHashMap.newKeySet();
   private final ExpiryRules extras =
-      new ExpiryRules((key, entry) -> !kept.contains(key), (key, entry) -> expired.add(key));
+      new ExpiryRules((key, _) -> !kept.contains(key), (key, _) -> expired.add(key));
   private TestStore store;
   private ExpirySweeper sweeper;
 
@@ -86,7 +86,7 @@ class ExpirySweeperTest {
     AtomicInteger reads = new AtomicInteger();
     Set<Thread> readers = ConcurrentHashMap.newKeySet();
     store.table().afterRowRead =
-        row -> {
+        _ -> {
           if (reads.incrementAndGet() <= 2) {
             LockSupport.parkNanos(1_000_000); // a slow disk
           } else {

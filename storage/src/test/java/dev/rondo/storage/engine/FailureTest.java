@@ -159,7 +159,7 @@ class FailureTest {
     byte[] huge = new byte[8 << 20];
     int rounds = Effort.of(3, 6);
     for (int i = 0; i < rounds; i++) {
-      var unused = store.mutate(key("k" + i % 2), store.setting(huge, Entry.NO_EXPIRY));
+      var _ = store.mutate(key("k" + i % 2), store.setting(huge, Entry.NO_EXPIRY));
       store.set("small" + i, "v");
     }
     store.commit();
@@ -183,7 +183,7 @@ class FailureTest {
     gate.countDown();
     CompletableFuture<Boolean> last = answers.get(159);
     assertThatThrownBy(() -> TestStore.await(last)).isInstanceOf(StoreException.class);
-    assertThat(answers).allMatch(answer -> answer.handle((r, e) -> true).join());
+    assertThat(answers).allMatch(answer -> answer.handle((_, _) -> true).join());
   }
 
   @Test

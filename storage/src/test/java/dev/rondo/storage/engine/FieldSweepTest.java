@@ -53,7 +53,7 @@ class FieldSweepTest implements ExpiryRules.ExpiryListener {
   })
   void reportsExpiredFieldsUntilTheyAreRemoved(
       int fields, boolean isCold, @TempDir Path directory) {
-    ExpiryRules rules = new ExpiryRules((key, entry) -> true, this);
+    ExpiryRules rules = new ExpiryRules((_, _) -> true, this);
     try (TestStore store = TestStore.open(TestStore.settings(directory), rules)) {
       ElementEdits edits = new ElementEdits();
       for (int i = 0; i < fields; i++) {
@@ -67,7 +67,7 @@ class FieldSweepTest implements ExpiryRules.ExpiryListener {
               Entry.NO_EXPIRY,
               0,
               MapElements.of(edits, new Dot(1, 1, 1)));
-      store.mutate(key("h"), old -> Mutation.Outcome.put(true, hash));
+      store.mutate(key("h"), _ -> Mutation.Outcome.put(true, hash));
       if (isCold) {
         store.writeTable();
         store.evict();

@@ -236,7 +236,7 @@ class HeadsAndBodiesTest {
     store.writeTableInPart(1);
     assertThat(store.table().rows(Family.PAGES)).isEqualTo(3);
 
-    crash(table -> {});
+    crash(_ -> {});
 
     assertThat(store.pages()).isEqualTo(3);
     store.evict();
@@ -316,7 +316,7 @@ class HeadsAndBodiesTest {
               .forEach(f -> rows.mutate(KEY, store.settingFields(Map.of(f, DATA))));
           return rows.mutate(KEY, store.touching(LATER));
         });
-    crash(table -> {});
+    crash(_ -> {});
 
     assertThat(store.store.parts().bodies.diskBytes()).isBetween(6000L, 6200L);
     assertThat(store.fields(KEY)).isEqualTo(Map.of("a", DATA, "b", DATA, "c", DATA));
@@ -334,7 +334,7 @@ class HeadsAndBodiesTest {
     store.store.parts().commits.tryAgain();
 
     store.set("later", "later" + DATA);
-    crash(table -> {});
+    crash(_ -> {});
 
     assertThat(store.get(KEY)).startsWith("old");
     assertThat(store.get("later")).startsWith("later");

@@ -51,7 +51,7 @@ class HintDurabilityTest {
       TestHints hints = new TestHints(store);
       hints.add("removed");
       hints.add("kept");
-      hints.remove(hints.next(0, 1, 1000).get(0).sequence());
+      hints.remove(hints.next(0, 1, 1000).getFirst().sequence());
       store.set("kept", "v");
       store.commit();
       store.set("uncommitted", "v");

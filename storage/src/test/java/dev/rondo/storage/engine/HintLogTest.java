@@ -104,7 +104,7 @@ class HintLogTest {
   void readsOnAThreadOfTheStore() {
     CompletableFuture<String> thread = new CompletableFuture<>();
     CompletableFuture<List<Hint>> answer = new CompletableFuture<>();
-    var unused = answer.thenAccept(hintsRead -> thread.complete(Thread.currentThread().getName()));
+    var _ = answer.thenAccept(_ -> thread.complete(Thread.currentThread().getName()));
     hints.add("k");
     store.store.hints().next(TestHints.TARGET, 0, 1, 1, TestStore.completing(answer));
     assertThat(TestStore.await(thread)).startsWith("rondo-store-");
@@ -158,7 +158,7 @@ class HintLogTest {
       }
       List<Hint> added = hints.next(last, 100, 1 << 20);
       assertThat(added).hasSize(50);
-      assertThat(added.get(0).sequence()).isGreaterThan(last);
+      assertThat(added.getFirst().sequence()).isGreaterThan(last);
       last = TestHints.last(added);
       hints.remove(last);
       reopen();
@@ -177,7 +177,7 @@ class HintLogTest {
     assertThat(slots()).containsExactlyInAnyOrder(first.slot(), second.slot());
 
     List<Hint> all = hints.all();
-    hints.remove(all.get(0).sequence());
+    hints.remove(all.getFirst().sequence());
     assertThat(slots()).contains(second.slot());
     reopen();
     assertThat(slots()).contains(second.slot());
@@ -264,7 +264,7 @@ class HintLogTest {
     assertThat(hints.overflown()).isTrue();
     assertThat(hints.hints.overflown(OTHER)).isFalse();
     assertThat(hints.names()).containsExactly("k0", "k1", "k2");
-    hints.remove(hints.all().get(0).sequence());
+    hints.remove(hints.all().getFirst().sequence());
     assertThat(hints.add("k5")).isTrue();
     assertThat(hints.names()).containsExactly("k1", "k2", "k5");
     assertThat(hints.overflown()).isTrue();

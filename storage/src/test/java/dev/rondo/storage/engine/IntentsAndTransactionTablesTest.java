@@ -56,7 +56,7 @@ class IntentsAndTransactionTablesTest implements ExpiryRules.ExpiryListener {
   @ParameterizedTest
   @CsvSource({"1, false", "1, true", "5000, false", "5000, true"})
   void rowOutlivesItsExpiryUntilItsIntentEnds(int bytes, boolean isCold) {
-    ExpiryRules rules = new ExpiryRules((key, entry) -> false, this);
+    ExpiryRules rules = new ExpiryRules((_, _) -> false, this);
     try (TestStore store = TestStore.open(TestStore.settings(directory), rules)) {
       store.set(KEY, "v".repeat(bytes), TestStore.START_MILLIS + 10);
       setIntent(store, 1, new WriteIntent(1, 1));

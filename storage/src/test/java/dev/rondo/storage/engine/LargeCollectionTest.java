@@ -104,7 +104,7 @@ class LargeCollectionTest {
     for (int i = from; i < to; i++) {
       edits.put(member(i), Scores.encode(i));
     }
-    var unused = store.mutate(key, editing(edits));
+    var _ = store.mutate(key, editing(edits));
   }
 
   /** Uses what is stored as a reader may: until the callback returns. */
@@ -145,11 +145,11 @@ class LargeCollectionTest {
         () -> {
           store.store.mutate(
               KEY, store.setting(bytes("v"), Entry.NO_EXPIRY), TestStore.completing(changed));
-          store.store.transact(List.of(KEY), rows -> true, TestStore.completing(transacted));
+          store.store.transact(List.of(KEY), _ -> true, TestStore.completing(transacted));
         };
     store.transact(
         List.of(KEY),
-        rows -> {
+        _ -> {
           TestStore.await(CompletableFuture.runAsync(caller));
           assertThat(changed).isNotDone();
           return true;
@@ -237,7 +237,7 @@ class LargeCollectionTest {
           model.remove("member" + number);
         }
       }
-      var unused = store.mutate(KEY, editing(edits));
+      var _ = store.mutate(KEY, editing(edits));
       if (round % 50 == 49) {
         store = TestStore.reopenCold(store, settings);
       }
@@ -250,7 +250,7 @@ class LargeCollectionTest {
     // what is not part of the tree any more is not on the disk any more
     ArrayElements contents = contents(KEY);
     ElementEdits all = ElementEdits.copyOf(contents);
-    var unused = store.mutate(key("copy"), editing(all));
+    var _ = store.mutate(key("copy"), editing(all));
     assertThat(before).as("seed %s", seed).isLessThan(4 * (pages() - before));
   }
 
@@ -404,7 +404,7 @@ class LargeCollectionTest {
               public void free(long id) {}
             });
     // the root was stored last
-    Page root = Objects.requireNonNull(cache.get(ids.get(ids.size() - 1)));
+    Page root = Objects.requireNonNull(cache.get(ids.getLast()));
     assertThat(((Page.Inner) root).children()).allMatch(child -> child.heldBytes() == 0);
   }
 

@@ -105,7 +105,7 @@ class LaterFormatsTest {
       store.evict();
       assertThat(store.get("untouched")).isEqualTo(DATA);
 
-      var unused = store.touchBorrowing(key("untouched"), FAR_AWAY_MILLIS + 5);
+      var _ = store.touchBorrowing(key("untouched"), FAR_AWAY_MILLIS + 5);
       store.writeTable();
       store.evict();
 

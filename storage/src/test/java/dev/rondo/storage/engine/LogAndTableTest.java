@@ -181,7 +181,7 @@ class LogAndTableTest {
               parts.memory.generations().beingWritten() != null
                   && !parts.locks.isHeldExclusively());
       parts.memory.generations().current().addReplayCost(160 << 20);
-      CompletableFuture<Void> unused = CompletableFuture.runAsync(() -> store.set("later", "v"));
+      CompletableFuture<Void> _ = CompletableFuture.runAsync(() -> store.set("later", "v"));
 
       await().until(() -> parts.memory.isChanged(parts.databases.physical(key("later"))));
       assertThat(parts.backpressure.parkedEver()).isPositive();
@@ -280,6 +280,6 @@ class LogAndTableTest {
     crash();
 
     assertThat(store.store.size(0)).isEqualTo(2);
-    assertThat(store.leaves(slot, slot).get(0).root()).isEqualTo(root);
+    assertThat(store.leaves(slot, slot).getFirst().root()).isEqualTo(root);
   }
 }

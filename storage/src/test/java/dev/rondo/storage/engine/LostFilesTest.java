@@ -121,7 +121,7 @@ class LostFilesTest {
 
   @Test
   void aFileThatIsPutBackEndsTheRefusal() throws IOException {
-    Path file = files(data.resolve("log"), ".log").get(0);
+    Path file = files(data.resolve("log"), ".log").getFirst();
     Path away = Files.move(file, directory.resolve("away"));
     assertThatThrownBy(() -> TestStore.open(data)).hasMessageContaining("has lost log/");
     assertThatThrownBy(() -> CheckpointReader.open(data, directory))
@@ -144,7 +144,7 @@ class LostFilesTest {
   @Test
   void aBlobFileThatIsLostInServiceMakesItsKeysUnreadable() throws IOException {
     try (TestStore store = TestStore.open(data)) {
-      Files.delete(files(data.resolve("db"), ".blob").get(0));
+      Files.delete(files(data.resolve("db"), ".blob").getFirst());
       assertThatThrownBy(() -> store.get("large")).hasMessageContaining("damaged");
       assertThat(store.store.unreadable()).containsExactly(TestStore.key("large"));
     }

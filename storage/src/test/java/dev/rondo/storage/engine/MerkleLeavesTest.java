@@ -53,7 +53,7 @@ class MerkleLeavesTest {
   }
 
   private SlotLeaves leaves(String tag) {
-    return store.leaves(slot(tag), slot(tag)).get(0);
+    return store.leaves(slot(tag), slot(tag)).getFirst();
   }
 
   private void changeSomething() {
@@ -142,10 +142,11 @@ class MerkleLeavesTest {
     store.store.checkpoint(other.directory());
     try (TestStore copy = TestStore.open(other, ExpiryRules.NONE)) {
       for (String tag : TAGS) {
-        assertThat(copy.leaves(slot(tag), slot(tag)).get(0)).isEqualTo(leaves(tag));
+        assertThat(copy.leaves(slot(tag), slot(tag)).getFirst()).isEqualTo(leaves(tag));
       }
       copy.set(tagged(0, "a", 1), "changed");
-      assertThat(copy.leaves(slot("a"), slot("a")).get(0).root()).isNotEqualTo(leaves("a").root());
+      assertThat(copy.leaves(slot("a"), slot("a")).getFirst().root())
+          .isNotEqualTo(leaves("a").root());
     }
   }
 

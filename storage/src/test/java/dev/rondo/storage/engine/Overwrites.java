@@ -82,7 +82,7 @@ final class Overwrites {
   void reachSteadyState() {
     for (long end = writes + 2L * sessions; writes < end; ) {
       fillDisk();
-      var unused = collect();
+      var _ = collect();
     }
   }
 

@@ -37,7 +37,7 @@ class RetainedDatabasesTest {
 
   @BeforeEach
   void open() {
-    ExpiryRules singleNode = new ExpiryRules((key, entry) -> true, (key, entry) -> {});
+    ExpiryRules singleNode = new ExpiryRules((_, _) -> true, (_, _) -> {});
     store = TestStore.open(TestStore.settings(directory), singleNode);
     rows().retainFor(RETENTION_MILLIS);
   }
@@ -81,7 +81,7 @@ class RetainedDatabasesTest {
       store.set("s" + i, "garbage" + SESSION);
       store.set("s" + i, i + SESSION);
     }
-    var unused = store.leaves(0, Slots.COUNT - 1);
+    var _ = store.leaves(0, Slots.COUNT - 1);
     flush(0);
     assertThat(store.leaves(key("s1").slot(), key("s1").slot())).containsExactly(SlotLeaves.EMPTY);
     store.close();
@@ -91,7 +91,7 @@ class RetainedDatabasesTest {
     store.close();
     open();
 
-    Flushed flushed = retained().get(0);
+    Flushed flushed = retained().getFirst();
     assertThat(store.store.size(0)).isZero();
     assertThat(store.scanSlots(0, Slots.COUNT - 1, 1000)).isEmpty();
     assertThat(rows().keys(flushed)).isEqualTo(100);
@@ -103,7 +103,7 @@ class RetainedDatabasesTest {
   void expiredRetentionLeavesNeitherRowsNorTombstones() {
     store.set("old", "v");
     flush(0);
-    Flushed flushed = retained().get(0);
+    Flushed flushed = retained().getFirst();
     store.set("deleted", "v");
     store.mutate(key("deleted"), store.deleting());
     store.set(key("expired"), "v", TestStore.START_MILLIS + 10);
@@ -137,7 +137,7 @@ class RetainedDatabasesTest {
 
     assertThat(retained()).hasSize(RetainedDatabases.MAX_FLUSHES);
     assertThat(flushedValue(retained().get(0), "large")).isEqualTo(SESSION);
-    assertThat(flushedValue(retained().get(retained().size() - 1), "small")).isEqualTo("299");
+    assertThat(flushedValue(retained().getLast(), "small")).isEqualTo("299");
     assertThat(rows().retention().covers(0, first, 0)).isFalse();
     assertThat(rows().retention().covers(0, retained().get(1).time(), 0)).isTrue();
     assertThat(store.table().rows(Family.ROWS)).isEqualTo(RetainedDatabases.MAX_FLUSHES);

@@ -281,6 +281,6 @@ class ScanTest {
 
     Table files = store.store.parts().table;
     await().until(() -> files.rawBytes(Family.ROWS) < 1000);
-    assertThat(store.scan(0, 7)).extracting(ScanChunk.Row::key).containsExactly(keys.get(0));
+    assertThat(store.scan(0, 7)).extracting(ScanChunk.Row::key).containsExactly(keys.getFirst());
   }
 }

@@ -138,7 +138,7 @@ class SessionModelTest {
       model.put(key, new Session(Map.of("", value), expireAt));
       return store.setting(TestStore.bytes(value), expireAt);
     } else if (choice < 10) {
-      model.computeIfPresent(key, (same, old) -> new Session(old.fields(), expireAt));
+      model.computeIfPresent(key, (_, old) -> new Session(old.fields(), expireAt));
       return store.touching(expireAt);
     }
     Map<String, String> edits = anyEdits();

@@ -151,7 +151,7 @@ class SlotsOfStoreTest {
     Dot dot = new Dot(7, 1, 1);
     RowVersion clock = RowVersion.EMPTY.advance(7, 1);
     Entry entry = new Entry(DataType.SET, clock, Entry.NO_EXPIRY, 0, MapElements.of(edits, dot));
-    return stored -> Mutation.Outcome.put(true, entry);
+    return _ -> Mutation.Outcome.put(true, entry);
   }
 
   @Test

@@ -109,7 +109,7 @@ public final class StoreCeilings {
   }
 
   private void withStore(String name, Consumer<TestStore> stage) {
-    try (TestStore store = open(name, batch -> {})) {
+    try (TestStore store = open(name, _ -> {})) {
       synchronized (store.store.parts().collector) { // no round begins by itself
         stage.accept(store);
         store.store.parts().evacuator.cancel();
@@ -128,9 +128,9 @@ public final class StoreCeilings {
             BLOCK_CACHE_BYTES,
             0,
             readThreads);
-    ExpiryRules rules = new ExpiryRules((key, entry) -> false, (key, entry) -> {});
-    TestStore store = TestStore.open(settings, rules, sink -> timed(sink, written), table -> {});
-    var unused = store.leaves(0, Slots.COUNT - 1);
+    ExpiryRules rules = new ExpiryRules((_, _) -> false, (_, _) -> {});
+    TestStore store = TestStore.open(settings, rules, sink -> timed(sink, written), _ -> {});
+    var _ = store.leaves(0, Slots.COUNT - 1);
     return store;
   }
 
@@ -193,7 +193,7 @@ public final class StoreCeilings {
     try (TestStore source = open("source", keep)) {
       write(source, MONITORED_ROWS, row -> set(source, row));
     }
-    try (TestStore target = open("target", batch -> {})) {
+    try (TestStore target = open("target", _ -> {})) {
       StoreParts parts = target.store.parts();
       OpenBatch open = new OpenBatch(new RowCounts(), new SlotCounts(), parts.leaves);
       monitor("lock of the open batch, with the Merkle leaves", changes, open::append);
@@ -298,7 +298,7 @@ public final class StoreCeilings {
       store.table().afterRead = family -> delayIf(family == Family.BODIES);
       Job job = Job.of(() -> Math.round(load.collect() / load.bytesPerSession()));
       all = round == 0 ? all : all.plus(job); // in the first, Java compiles the parallel reads
-      store.table().afterRowRead = key -> {};
+      store.table().afterRowRead = _ -> {};
     }
     printJob("collector, 0.2 ms per read", all, "writes");
   }

@@ -114,7 +114,7 @@ class StoreModelTest {
   private void delete(Key key) {
     boolean lived = model.containsKey(key) && model.get(key).live();
     assertThat(store.mutate(key, store.deleting())).isEqualTo(lived);
-    model.computeIfPresent(key, (k, held) -> new Held("", held.expireAtMillis()));
+    model.computeIfPresent(key, (_, held) -> new Held("", held.expireAtMillis()));
   }
 
   private void move(Key from, Key to) {
@@ -180,8 +180,8 @@ class StoreModelTest {
       // the scan of a database skips slots that have only tombstones
       assertThat(keysOf(store.scan(database, maxRows), database, entry -> !entry.isTombstone()))
           .containsExactlyInAnyOrderElementsOf(keys(database, Held::live));
-      assertThat(keysOf(store.scanSlots(0, Slots.COUNT - 1, maxRows), database, entry -> true))
-          .containsExactlyInAnyOrderElementsOf(keys(database, held -> true));
+      assertThat(keysOf(store.scanSlots(0, Slots.COUNT - 1, maxRows), database, _ -> true))
+          .containsExactlyInAnyOrderElementsOf(keys(database, _ -> true));
       for (int i = 0; i < KEYS; i++) {
         compare(key(database, "k" + i));
       }

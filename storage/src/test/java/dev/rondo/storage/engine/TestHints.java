@@ -59,7 +59,7 @@ final class TestHints {
   }
 
   static long last(List<Hint> hints) {
-    return hints.get(hints.size() - 1).sequence();
+    return hints.getLast().sequence();
   }
 
   static String text(Hint hint) {

@@ -91,12 +91,12 @@ public final class TestStore implements AutoCloseable {
   }
 
   static TestStore open(StoreSettings settings, ExpiryRules rules) {
-    return open(settings, rules, sink -> sink, table -> {});
+    return open(settings, rules, sink -> sink, _ -> {});
   }
 
   /** A store whose batches go through a sink that a test commands. */
   static TestStore open(StoreSettings settings, ControlledSink sink) {
-    return open(settings, ExpiryRules.NONE, sink::around, table -> {});
+    return open(settings, ExpiryRules.NONE, sink::around, _ -> {});
   }
 
   /**
@@ -120,7 +120,7 @@ public final class TestStore implements AutoCloseable {
   }
 
   static TestStore open(StoreSettings settings, Machine machine) {
-    return open(settings, ExpiryRules.NONE, sink -> sink, table -> {}, machine);
+    return open(settings, ExpiryRules.NONE, sink -> sink, _ -> {}, machine);
   }
 
   private static TestStore open(
@@ -140,9 +140,9 @@ public final class TestStore implements AutoCloseable {
                 Proxy.newProxyInstance(
                     StoreThreads.class.getClassLoader(),
                     new Class<?>[] {StoreThreads.class},
-                    (proxy, method, arguments) ->
+                    (_, method, arguments) ->
                         method.getName().equals("cpus") ? cpus : method.invoke(real, arguments));
-    return open(settings, ExpiryRules.NONE, sink -> sink, table -> {}, () -> "a boot", pretending);
+    return open(settings, ExpiryRules.NONE, sink -> sink, _ -> {}, () -> "a boot", pretending);
   }
 
   private static TestStore open(

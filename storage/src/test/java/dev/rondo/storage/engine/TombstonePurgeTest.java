@@ -37,7 +37,7 @@ class TombstonePurgeTest {
 
   private void bury(Key key) {
     store.set(key, "v");
-    var unused = store.mutate(key, store.deleting());
+    var _ = store.mutate(key, store.deleting());
   }
 
   private PurgedChunk purgeChunk(BiPredicate<Key, Entry> mayGo) {
@@ -61,11 +61,11 @@ class TombstonePurgeTest {
     store.set(key(1, "live"), "v");
     store.commit();
     Key any = key(1, "written7");
-    assertThat(store.leaves(any.slot(), any.slot()).get(0).tombstones()).isPositive();
+    assertThat(store.leaves(any.slot(), any.slot()).getFirst().tombstones()).isPositive();
     assertThat(store.store.tombstones(1)).isEqualTo(500);
     long commits = store.store.statistics().commits();
 
-    PurgedChunk chunk = purgeChunk((key, entry) -> key.database() == 1);
+    PurgedChunk chunk = purgeChunk((key, _) -> key.database() == 1);
 
     assertThat(chunk.purged()).isEqualTo(500);
     assertThat(chunk.scanned().rows()).extracting(ScanChunk.Row::key).hasSize(502).contains(any);
@@ -87,7 +87,7 @@ class TombstonePurgeTest {
     AtomicBoolean isWritten = new AtomicBoolean();
 
     PurgedChunk chunk =
-        purgeChunk((key, entry) -> {
+        purgeChunk((_, _) -> {
           if (!isWritten.getAndSet(true)) {
             store.set(key(1, "k"), "again");
           }

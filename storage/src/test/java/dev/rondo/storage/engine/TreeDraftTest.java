@@ -88,7 +88,7 @@ class TreeDraftTest {
   }
 
   private void put(Entry entry) {
-    store.mutate(KEY, stored -> Mutation.Outcome.put(true, entry));
+    store.mutate(KEY, _ -> Mutation.Outcome.put(true, entry));
   }
 
   private void attach() {

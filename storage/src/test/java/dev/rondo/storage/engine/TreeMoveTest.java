@@ -75,7 +75,7 @@ class TreeMoveTest {
     ElementEdits edits = new ElementEdits();
     for (int i = 0; i < count; i++) {
       String member = Long.toHexString(random.nextLong());
-      model.computeIfAbsent(key, any -> new HashSet<>()).add(member);
+      model.computeIfAbsent(key, _ -> new HashSet<>()).add(member);
       edits.add(TestStore.bytes(member));
     }
     return edits;
@@ -121,7 +121,7 @@ class TreeMoveTest {
             Entry entry = Objects.requireNonNull(rows.read(source));
             rows.mutate(source, TestStore.purging());
             return rows.mutate(
-                target, stored -> Mutation.Outcome.put(true, next(entry, entry.elements())));
+                target, _ -> Mutation.Outcome.put(true, next(entry, entry.elements())));
           });
     }
   }
@@ -209,7 +209,7 @@ class TreeMoveTest {
 
   @Test
   void repeatedWriteKeepsUnchangedPages() {
-    Key key = KEYS.get(0);
+    Key key = KEYS.getFirst();
     grow(key);
     store.writeTable();
     grow(key, 1);
@@ -222,7 +222,7 @@ class TreeMoveTest {
   void repeatedWriteAfterFlushKeepsNewPages() {
     store.set("flushed", "value");
     store.flushAll();
-    grow(KEYS.get(0));
+    grow(KEYS.getFirst());
     store.writeTableInPart(2);
     store.table().heal();
     assertModel();

@@ -190,10 +190,10 @@ class UnreadableRowsTest {
   @Test
   void leavesShowThatItIsMissing() {
     setBoth();
-    SlotLeaves whole = store.leaves(BAD.slot(), BAD.slot()).get(0);
+    SlotLeaves whole = store.leaves(BAD.slot(), BAD.slot()).getFirst();
     damage(BAD, NONSENSE);
     store.store.parts().leaves.forgetAll();
-    SlotLeaves damaged = store.leaves(BAD.slot(), BAD.slot()).get(0);
+    SlotLeaves damaged = store.leaves(BAD.slot(), BAD.slot()).getFirst();
     assertThat(damaged.root()).isNotEqualTo(whole.root());
     store.mutate(BAD, overwriting("new"));
     assertThat(store.leaves(BAD.slot(), BAD.slot()))
@@ -219,7 +219,7 @@ class UnreadableRowsTest {
     RowVersion clock = RowVersion.EMPTY.advance(7, 1);
     Elements members = MapElements.of(edits, new Dot(7, 1, 1));
     Entry entry = new Entry(DataType.SET, clock, Entry.NO_EXPIRY, 0, members);
-    return stored -> Mutation.Outcome.put(true, entry);
+    return _ -> Mutation.Outcome.put(true, entry);
   }
 
   @Test
@@ -333,7 +333,7 @@ class UnreadableRowsTest {
       }
     }
     assertThat(unreadable).isEqualTo(rows - found.size());
-    Key lost = store.store.unreadable().get(0);
+    Key lost = store.store.unreadable().getFirst();
     store.mutate(lost, overwriting("new"));
     assertThat(store.get(lost)).isEqualTo("new");
     assertThat(store.leaves(0, 16383)).hasSize(16384);

@@ -37,7 +37,7 @@ class UnusedRowsTest {
     IntStream.range(0, ACTIVE).forEach(i -> store.set("active" + i, "a".repeat(2000)));
     long diskReads = ACTIVE;
     for (int pass = 0; pass < 10 && diskReads > 0; pass++) {
-      var unused = parts.memory.limiter().evictUnused(parts.databases.current());
+      var _ = parts.memory.limiter().evictUnused(parts.databases.current());
       long before = store.store.diskReads();
       IntStream.range(0, ACTIVE).forEach(i -> assertThat(store.get("active" + i)).hasSize(2000));
       diskReads = store.store.diskReads() - before;
@@ -56,7 +56,7 @@ class UnusedRowsTest {
       assertActiveSessionsGetTheMemory(store);
 
       FlushedRows flushed = store.store.flushedRows();
-      try (var held = flushed.read(flushed.retention().flushed().get(0), key("old7"))) {
+      try (var held = flushed.read(flushed.retention().flushed().getFirst(), key("old7"))) {
         assertThat(TestStore.text(held.entry())).hasSize(300);
       }
     }

@@ -34,7 +34,7 @@ class ClonedRangesTest {
             .ofCopy(
                 List.of(
                     new ElementRange(EMPTY, EMPTY, 0, ElementRun.EMPTY.edit(List.of(elements)))))
-            .get(0);
+            .getFirst();
     ElementRun run = Objects.requireNonNull(copy.elements());
     return IntStream.range(0, run.size())
         .mapToObj(i -> StoredElement.decode(run.value(i)))
@@ -54,7 +54,7 @@ class ClonedRangesTest {
 
   @Test
   void setKeepsTheVisibleSibling() {
-    SingleElement copy = copy(DataType.SET, element(new byte[] {1}, 1, 2)).get(0);
+    SingleElement copy = copy(DataType.SET, element(new byte[] {1}, 1, 2)).getFirst();
 
     assertThat(copy.siblings()).isOne();
     assertThat(copy.dot(0)).isEqualTo(DOT);
@@ -63,7 +63,7 @@ class ClonedRangesTest {
 
   @Test
   void listKeepsConcurrentPushesInTheirOrder() {
-    SingleElement copy = copy(DataType.LIST, element(new byte[] {1}, 1, 2)).get(0);
+    SingleElement copy = copy(DataType.LIST, element(new byte[] {1}, 1, 2)).getFirst();
 
     assertThat(List.of(copy.dot(0), copy.dot(1))).containsExactly(DOT, new Dot(9, 4999, 4999));
     assertThat(copy.value(0)).containsExactly(2);

@@ -122,7 +122,7 @@ final class EntryHistory {
     for (int i = 0; i < nodeCount; i++) {
       nodes.add(new Node(random.nextLong()));
     }
-    nodes.get(0).write(false);
+    nodes.getFirst().write(false);
     for (int i = 0; i < steps; i++) {
       nodes.get(random.nextInt(nodeCount)).step();
     }

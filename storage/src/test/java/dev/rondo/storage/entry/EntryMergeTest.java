@@ -65,7 +65,7 @@ class EntryMergeTest {
 
   @Test
   void isCommutative() {
-    check((a, b, c) -> same(a.merge(b), b.merge(a)));
+    check((a, b, _) -> same(a.merge(b), b.merge(a)));
   }
 
   @Test
@@ -75,12 +75,12 @@ class EntryMergeTest {
 
   @Test
   void isIdempotent() {
-    check((a, b, c) -> same(a.merge(a), a) && same(a.merge(b).merge(b), a.merge(b)));
+    check((a, b, _) -> same(a.merge(a), a) && same(a.merge(b).merge(b), a.merge(b)));
   }
 
   @Test
   void versionsWithEqualClocksAreEqual() {
-    check((a, b, c) -> a.version().equals(b.version()) == same(a, b));
+    check((a, b, _) -> a.version().equals(b.version()) == same(a, b));
   }
 
   @Test

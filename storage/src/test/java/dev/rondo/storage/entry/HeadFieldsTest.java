@@ -93,7 +93,7 @@ class HeadFieldsTest {
 
   @Test
   void removalsExpiriesAndLongValuesNeedTheBody() {
-    var unused = change(put("seen", "1"));
+    var _ = change(put("seen", "1"));
 
     assertThat(change(new ElementEdits().put(bytes("seen"), HashFields.encode(bytes("1"), 500))))
         .isFalse();
@@ -104,7 +104,7 @@ class HeadFieldsTest {
 
   @Test
   void concurrentWriteNeedsTheBody() {
-    var unused = change(put("seen", "1"));
+    var _ = change(put("seen", "1"));
     Entry theirs = entry(((MapElements) whole.elements()).edit(put("seen", "2"), dot(9)), 9);
     EntryDelta delta = Objects.requireNonNull(EntryDelta.between(whole, theirs));
 

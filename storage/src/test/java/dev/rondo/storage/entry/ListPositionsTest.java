@@ -68,7 +68,7 @@ class ListPositionsTest {
 
   private static byte[] at(List<byte[]> positions, int at) {
     if (at == 0) {
-      return ListPositions.before(positions.get(0));
+      return ListPositions.before(positions.getFirst());
     }
     if (at == positions.size()) {
       return ListPositions.after(positions.get(at - 1));

@@ -188,7 +188,7 @@ class RangeDifferenceTest {
     Page leaf = new Page.Leaf(tree.range(0, 4, Long.MAX_VALUE));
     byte[] root = HexFormat.of().parseHex("00" + "0000000000000001" + "0404010000a003");
     PageTree earlier =
-        PageTree.decodeRoot(ByteCursor.wrap(root), id -> leaf, new ElementMeasure(DataType.LIST));
+        PageTree.decodeRoot(ByteCursor.wrap(root), _ -> leaf, new ElementMeasure(DataType.LIST));
     assertThat(earlier.summary().digest()).isEqualTo(Summary.NO_DIGEST);
     assertThat(earlier.summary(0, 4)).isEqualTo(tree.summary());
     assertThat(tree.summary().digest()).isEqualTo(0x392200CC235C990DL);

@@ -195,7 +195,7 @@ class CommitLogTest {
       log.roll();
       append(log, "there, too");
     }
-    overwrite(files().get(0), 25 + 26 + 18, (byte) 0, (byte) 0);
+    overwrite(files().getFirst(), 25 + 26 + 18, (byte) 0, (byte) 0);
     open().close();
     assertThat(read).containsExactly("forced");
     open().close();
@@ -211,7 +211,7 @@ class CommitLogTest {
       log.roll();
       append(log, "later");
     }
-    Path first = files().get(0);
+    Path first = files().getFirst();
     Files.write(first, Arrays.copyOf(Files.readAllBytes(first), 25 + 26));
     open().close();
     assertThat(read).containsExactly("forced");
@@ -227,7 +227,7 @@ class CommitLogTest {
       append(log, "later");
       assertThat(log.forcedUpTo()).isEqualTo(end);
       assertThat(files()).hasSize(2);
-      assertThat(disk.forced).containsExactly(files().get(0));
+      assertThat(disk.forced).containsExactly(files().getFirst());
     }
     open().close();
     assertThat(read).hasSize(2).endsWith("later");
@@ -256,17 +256,17 @@ class CommitLogTest {
       log.force();
       append(log, "third");
     }
-    byte[] good = Files.readAllBytes(files().get(0));
+    byte[] good = Files.readAllBytes(files().getFirst());
     for (int at = 25; at < 25 + 25 + 26; at++) {
-      Files.write(files().get(0), good);
-      overwrite(files().get(0), at, (byte) (good[at] ^ 0x55));
+      Files.write(files().getFirst(), good);
+      overwrite(files().getFirst(), at, (byte) (good[at] ^ 0x55));
       assertThatThrownBy(this::open)
           .as("at %s", at)
           .isInstanceOfSatisfying(
               StoreException.class,
               e -> assertThat(e.kind()).isEqualTo(StoreException.Kind.CORRUPT))
           .hasMessageContaining("damaged");
-      assertThat(Files.size(files().get(0))).as("nothing is cut").isEqualTo(good.length);
+      assertThat(Files.size(files().getFirst())).as("nothing is cut").isEqualTo(good.length);
     }
   }
 

@@ -356,7 +356,7 @@ class RowMemoryTest {
             .generations()
             .scan(rows -> {
               List<Key> keys = new ArrayList<>();
-              rows.seek(RowKey.encode(expected.get(0)), Slots.COUNT - 1);
+              rows.seek(RowKey.encode(expected.getFirst()), Slots.COUNT - 1);
               for (ChangedRows.Row row = rows.peek(); row != null; row = rows.peek()) {
                 keys.add(RowKey.decode(ByteCursor.wrap(row.rowKey())));
                 rows.advance();

@@ -11,7 +11,7 @@ class BulkYieldTest {
   private final BulkYield bulk = new BulkYield(() -> requests, () -> yields++);
 
   private void work(int pages) {
-    IntStream.range(0, pages).forEach(page -> bulk.countPage());
+    IntStream.range(0, pages).forEach(_ -> bulk.countPage());
   }
 
   @Test

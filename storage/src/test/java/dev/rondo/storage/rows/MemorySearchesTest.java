@@ -11,7 +11,7 @@ class MemorySearchesTest {
   /** How many of so many searches are made, each with this outcome. */
   private long made(int count, boolean hadAnswer) {
     return IntStream.range(0, count)
-        .filter(i -> {
+        .filter(_ -> {
           boolean made = searches.isWorthwhile();
           if (made) {
             searches.ended(hadAnswer);

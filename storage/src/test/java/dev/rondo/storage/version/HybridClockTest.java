@@ -53,7 +53,7 @@ class HybridClockTest {
     Set<Long> readings = ConcurrentHashMap.newKeySet();
     IntStream.range(0, 8)
         .parallel()
-        .forEach(thread -> {
+        .forEach(_ -> {
           for (int i = 0; i < 10_000; i++) {
             assertThat(readings.add(clock.next())).isTrue();
           }

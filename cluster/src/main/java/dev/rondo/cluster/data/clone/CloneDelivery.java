@@ -177,7 +177,7 @@ public final class CloneDelivery {
           nodes,
           (node, ended) -> offerTo(node, 1, ended),
           Completions.of(
-              answered -> end(quorum.isReached()),
+              _ -> end(quorum.isReached()),
               cause -> {
                 LOG.warn("a replica could not fetch the clone for {}", key, cause);
                 end(false);
@@ -187,7 +187,7 @@ public final class CloneDelivery {
     private void offerTo(NodeId node, int attempt, Completion<Done> ended) {
       Completion<Done> fetched =
           Completions.of(
-              changed -> {
+              _ -> {
                 deliveredTo(node);
                 ended.success(Done.DONE);
               },

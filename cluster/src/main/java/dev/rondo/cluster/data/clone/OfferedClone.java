@@ -71,7 +71,7 @@ final class OfferedClone implements CloneOffer.RangeReading {
     ByteBuffer question = ByteBuffer.wrap(ElementRange.encode(asked));
     CompletableFuture<List<ElementRange>> own = new CompletableFuture<>();
     CompletableFuture<List<ElementRange>> answer = share(question, own);
-    var unused =
+    var _ =
         answer
             .handle((answered, cause) -> {
               if (cause == null) {

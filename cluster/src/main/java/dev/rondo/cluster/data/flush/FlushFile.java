@@ -108,7 +108,7 @@ final class FlushFile {
           return Done.DONE;
         },
         Completions.of(
-            done -> written(since),
+            _ -> written(since),
             cause -> {
               // a flush must work on a full disk, because it makes room
               LOG.warn("the file FLUSH cannot be saved", cause);

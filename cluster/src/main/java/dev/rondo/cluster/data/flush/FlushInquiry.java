@@ -65,7 +65,7 @@ final class FlushInquiry {
             node,
             TIMEOUT_MILLIS,
             AskFlushState::new,
-            Completions.of(other -> answered(node, now, other), cause -> asked.remove(node)));
+            Completions.of(other -> answered(node, now, other), _ -> asked.remove(node)));
       }
     }
   }

@@ -179,12 +179,11 @@ public final class FlushMember {
         request,
         Completions.of(
             replyTo::send,
-            cause ->
-                replyTo.send(new WriteMessages.WriteReply(request.id(), Message.Status.FAILED))));
+            _ -> replyTo.send(new WriteMessages.WriteReply(request.id(), Message.Status.FAILED))));
   }
 
   void answer(NodeId from, Message.Request request, Completion<FlushState> done) {
-    Completion<Done> then = Completions.map(done, ended -> state(request.id()));
+    Completion<Done> then = Completions.map(done, _ -> state(request.id()));
     Runnable next = () -> then.success(Done.DONE);
     if (request instanceof DrainForFlush drained) {
       drain.awaitCommits(new Flush(from, drained.flush()), next);
@@ -333,7 +332,7 @@ public final class FlushMember {
         missed,
         mayHaveLaterRows,
         Completions.of(
-            applied -> LOG.info("finished the flush of the databases {}", missed.keySet()),
+            _ -> LOG.info("finished the flush of the databases {}", missed.keySet()),
             cause -> LOG.warn("a flush cannot be finished yet; retrying", cause)));
     return false;
   }

@@ -131,11 +131,7 @@ final class FlushRun {
 
   /** A member that misses this asks the others when its hold has run out. */
   private void end(Runnable next) {
-    ask(
-        members,
-        FlushMember.HOLD_STEP_MILLIS,
-        id -> new EndFlush(id, number),
-        answers -> next.run());
+    ask(members, FlushMember.HOLD_STEP_MILLIS, id -> new EndFlush(id, number), _ -> next.run());
   }
 
   private void ask(

@@ -70,7 +70,7 @@ final class FlushSweep {
         database,
         ScanChunk.END,
         Completions.of(
-            swept -> {
+            _ -> {
               due.remove(database, time);
               isRunning = false;
             },
@@ -99,6 +99,6 @@ final class FlushSweep {
             .toList(),
         chunk.nextCursor() == ScanChunk.END
             ? done
-            : Completions.then(done, dropped -> chunk(database, chunk.nextCursor(), done)));
+            : Completions.then(done, _ -> chunk(database, chunk.nextCursor(), done)));
   }
 }

@@ -48,7 +48,7 @@ public interface Fence {
   static Fence allOf(List<Fence> fences) {
     List<Fence> all = fences.stream().filter(fence -> !fence.equals(NONE)).distinct().toList();
     if (all.size() <= 1) {
-      return all.isEmpty() ? NONE : all.get(0);
+      return all.isEmpty() ? NONE : all.getFirst();
     }
     return new Fence() {
       @Override

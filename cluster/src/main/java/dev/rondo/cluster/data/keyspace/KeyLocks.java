@@ -444,7 +444,7 @@ public final class KeyLocks {
         line.requests.forEach(request -> line.running.add(request.done()));
         line.ticksLeft = TICKS_FOR_REQUESTS;
       }
-      answer(line.requests, any -> true, done -> done.success(true), next);
+      answer(line.requests, _ -> true, done -> done.success(true), next);
     }
     while (line.owner == null
         && next.isEmpty()

@@ -133,7 +133,7 @@ public record UsedKey(
   }
 
   private static Update<Boolean> updateOf(Change.Effect effect) {
-    return (current, nowMillis) ->
+    return (current, _) ->
         current == null && setsExpiry(effect)
             ? Change.keep(true)
             : new Change<>(true, effect, Change.PUBLISHED);

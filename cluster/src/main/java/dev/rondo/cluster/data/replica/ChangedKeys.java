@@ -62,7 +62,7 @@ final class ChangedKeys {
       changed.put(key, Optional.empty());
     } else {
       changed
-          .computeIfAbsent(key, first -> Optional.of(new ArrayList<>(1)))
+          .computeIfAbsent(key, _ -> Optional.of(new ArrayList<>(1)))
           .ifPresent(earlier -> earlier.add(delta));
     }
   }

@@ -76,7 +76,7 @@ public final class CounterEffect {
   private static List<Subtotal> seenOf(List<Subtotal> present, Change.Concurrent late) {
     Map<Long, Subtotal> read =
         late.subtotals().stream()
-            .collect(Collectors.toMap(Subtotal::series, each -> each, (one, other) -> one));
+            .collect(Collectors.toMap(Subtotal::series, each -> each, (one, _) -> one));
     return present.stream()
         .map(each -> late.seen().includes(each.dot()) ? each : read.get(each.series()))
         .filter(Objects::nonNull)

@@ -103,7 +103,7 @@ final class RangeMerge {
     if (others.isEmpty()) {
       seal(() -> store.mutate(key, replacement.apply(built), then(this::finish)));
     } else {
-      addToDraft(others.get(0), bytes -> rebuild(others.subList(1, others.size()), replacement));
+      addToDraft(others.getFirst(), _ -> rebuild(others.subList(1, others.size()), replacement));
     }
   }
 
@@ -202,7 +202,7 @@ final class RangeMerge {
             replica.nowMillis(),
             replica.merges().contested(),
             false,
-            stored -> true);
+            _ -> true);
     replica
         .merges()
         .write(
@@ -221,7 +221,7 @@ final class RangeMerge {
   private void build(RangeSource other, boolean needsMine) {
     own.close();
     if (needsMine) {
-      addToDraft(own, bytes -> catchUp(other, 1));
+      addToDraft(own, _ -> catchUp(other, 1));
     } else {
       catchUp(other, 1);
     }
@@ -258,7 +258,7 @@ final class RangeMerge {
                 // another merge may have held the key's lock in the previous round
                 locks.forEach(lock -> lock.add(List.of(key)));
               }
-              addToDraft(own, bytes -> attach(round + 1));
+              addToDraft(own, _ -> attach(round + 1));
             }));
   }
 
@@ -343,7 +343,7 @@ final class RangeMerge {
           work.run();
           return true;
         },
-        then(ran -> next.run()));
+        then(_ -> next.run()));
   }
 
   private <T extends @Nullable Object> Completion<T> then(Consumer<T> next) {
@@ -376,8 +376,7 @@ final class RangeMerge {
             return true;
           },
           Completions.of(
-              closed -> {},
-              cause -> LOG.warn("a draft stays on the disk until the next start", cause)));
+              _ -> {}, cause -> LOG.warn("a draft stays on the disk until the next start", cause)));
     }
   }
 }

@@ -37,7 +37,7 @@ final class RangeMergeQueue {
   @GuardedBy("this")
   private final Deque<Task> waiting = new ArrayDeque<>();
 
-  private final Loop starting = new Loop(loop -> startAll());
+  private final Loop starting = new Loop(_ -> startAll());
 
   /** Whether an urgent merge has to wait for the running one of a key. */
   @SuppressWarnings("GuardedBy") // the lambda runs at once, under the lock

@@ -316,7 +316,7 @@ public final class Replica {
    * write reports them itself.
    */
   public void preload(Key key, boolean needsElements) {
-    store.read(key, needsElements, Completions.<@Nullable Entry>of(entry -> {}, cause -> {}));
+    store.read(key, needsElements, Completions.<@Nullable Entry>of(_ -> {}, _ -> {}));
   }
 
   /**
@@ -345,7 +345,7 @@ public final class Replica {
           return hasRun.getAndSet(true);
         },
         Completions.of(
-            ran -> {},
+            _ -> {},
             cause -> {
               if (!hasRun.get()) {
                 failed.accept(cause);

@@ -43,7 +43,7 @@ public final class RetriedTransaction {
 
   /** The transaction is about to update a key. */
   public void updates(Key key) {
-    List<Optional<Entry>> states = before.computeIfAbsent(key, same -> new ArrayList<>(1));
+    List<Optional<Entry>> states = before.computeIfAbsent(key, _ -> new ArrayList<>(1));
     if (states.isEmpty() || other.apply(key).isBatch()) {
       states.add(Optional.ofNullable(rows.read(key)));
     }
@@ -55,7 +55,7 @@ public final class RetriedTransaction {
     for (Map.Entry<Key, List<Optional<Entry>>> updated : before.entrySet()) {
       RetryGuard ofKey = other.apply(updated.getKey());
       List<Optional<Entry>> states = updated.getValue();
-      Entry old = states.get(0).orElse(null);
+      Entry old = states.getFirst().orElse(null);
       Entry after = Replica.live(rows.read(updated.getKey()), nowMillis);
       for (int i = states.size() - 1; i >= 0; i--) {
         Entry earlier = Replica.live(states.get(i).orElse(null), nowMillis);

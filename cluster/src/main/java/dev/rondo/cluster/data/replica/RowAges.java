@@ -16,7 +16,7 @@ import java.util.function.LongUnaryOperator;
  */
 public final class RowAges {
   /** For a node that keeps no ages. Its clock stands still, so no row is older than a read. */
-  public static final RowAges NONE = new RowAges(() -> 0, now -> 0, 1);
+  public static final RowAges NONE = new RowAges(() -> 0, _ -> 0, 1);
 
   /**
    * The number of cells. At 10,000 writes per second, 3% of the reads of 50 keys meet a cell

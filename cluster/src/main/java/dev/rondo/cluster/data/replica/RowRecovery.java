@@ -87,8 +87,7 @@ final class RowRecovery {
             if (lostBy(cause) == null) {
               done.failure(cause);
             } else {
-              recover(
-                  key, Completions.then(done, replaced -> store.read(key, needsElements, done)));
+              recover(key, Completions.then(done, _ -> store.read(key, needsElements, done)));
             }
           }
         });

@@ -102,7 +102,7 @@ final class RowTransaction<T extends @Nullable Object>
     }
     Key key = replica.recovery().lostBy(cause);
     if (key != null && recovered.add(key)) {
-      replica.recovery().recover(key, Completions.then(done, replaced -> start()));
+      replica.recovery().recover(key, Completions.then(done, _ -> start()));
     } else {
       done.failure(cause);
     }

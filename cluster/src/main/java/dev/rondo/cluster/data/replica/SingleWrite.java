@@ -189,7 +189,7 @@ class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Completion
       fail(cause);
     } else {
       recovered = true;
-      replica.recovery().recover(key, Completions.then(done, replaced -> start()));
+      replica.recovery().recover(key, Completions.then(done, _ -> start()));
     }
   }
 

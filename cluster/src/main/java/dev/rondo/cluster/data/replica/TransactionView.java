@@ -209,7 +209,7 @@ final class TransactionView implements Transaction.View {
 
   @Override
   public StoreTransaction.Held hold(Key key) {
-    var unused = stored(key);
+    var _ = stored(key);
     if (obstacle != null) {
       holds.forEach(StoreTransaction.Held::close);
       throw obstacle;
@@ -220,7 +220,7 @@ final class TransactionView implements Transaction.View {
     if (entry == null || entry.isLive(nowMillis)) {
       return held;
     }
-    holds.remove(holds.size() - 1).close();
+    holds.removeLast().close();
     return StoreTransaction.Held.of(null);
   }
 

@@ -26,8 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class VersionWriter {
 
   /** An update that writes a row back if that is needed. */
-  static final Update<Boolean> UNCHANGED =
-      Update.ofVersion((current, nowMillis) -> Change.keep(true));
+  static final Update<Boolean> UNCHANGED = Update.ofVersion((_, _) -> Change.keep(true));
 
   private final Replica replica;
   private final Versioning versioning;
@@ -87,7 +86,7 @@ public final class VersionWriter {
             checksOf(key, update, permit)
                 .replicated(kind == SingleWrite.Kind.REPLICATED && permit.hasLease()),
             replica.isObserved(key));
-    Completion<T> last = Completions.map(done, result -> write);
+    Completion<T> last = Completions.map(done, _ -> write);
     new SingleWrite<>(
             replica, kind, replica.locks(permit.region()), key, write, update.origin(), last)
         .start();

@@ -39,7 +39,7 @@ public record CloneOffer(long number, Entry version) {
       return null;
     }
     FieldReader in = new FieldReader(row);
-    var unusedTag = in.u8();
+    var _ = in.u8();
     return new CloneOffer(in.i64(), OfferCodec.decodeRowOrOffer(in.rest()));
   }
 

@@ -54,7 +54,7 @@ final class CoalescedResends {
     boolean[] isFirst = {false};
     inFlight.compute(
         target,
-        (same, waiting) -> {
+        (_, waiting) -> {
           if (waiting == null) {
             isFirst[0] = true;
             return new Waiting();
@@ -72,7 +72,7 @@ final class CoalescedResends {
     Waiting next = new Waiting();
     inFlight.computeIfPresent(
         target,
-        (same, waiting) -> {
+        (_, waiting) -> {
           next.waiters = waiting.waiters;
           next.transfer = waiting.transfer;
           return waiting.waiters.isEmpty() ? null : new Waiting();

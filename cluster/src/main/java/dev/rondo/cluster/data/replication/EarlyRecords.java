@@ -56,7 +56,7 @@ final class EarlyRecords {
 
     /** Retries the deltas in order, and stops at the first that must still wait. */
     final Loop attempts =
-        new Loop(loop -> {
+        new Loop(_ -> {
           for (Arrival next : deltas.values()) {
             next.attempt();
             if (!next.hasEnded()) {
@@ -121,7 +121,7 @@ final class EarlyRecords {
     }
 
     private Key key() {
-      return record.rows().get(0).key();
+      return record.rows().getFirst().key();
     }
 
     void attempt() {
@@ -186,7 +186,7 @@ final class EarlyRecords {
       boolean[] entered = {false};
       byKey.compute(
           key(),
-          (same, present) -> {
+          (_, present) -> {
             Line line = present == null ? new Line() : present;
             entered[0] = line.deltas.putIfAbsent(own.version().latest(), this) == null;
             return line;
@@ -225,7 +225,7 @@ final class EarlyRecords {
         long latest = delta.version().latest();
         byKey.computeIfPresent(
             key(),
-            (same, line) -> {
+            (_, line) -> {
               line.deltas.remove(latest, this);
               return line.deltas.isEmpty() ? null : line;
             });

@@ -26,6 +26,6 @@ record IncomingRecord(long lease, Map<Integer, Long> flushed, List<IncomingRow> 
 
   /** Returns the row of a record that has one row and no flush; otherwise null. */
   @Nullable IncomingRow onlyRow() {
-    return flushed.isEmpty() && rows.size() == 1 ? rows.get(0) : null;
+    return flushed.isEmpty() && rows.size() == 1 ? rows.getFirst() : null;
   }
 }

@@ -59,8 +59,8 @@ public final class KnownValues {
                 local.runBySize(
                     values.stream().mapToLong(value -> value.length).sum(),
                     () -> done.accept(new KnownValues(values)),
-                    cause -> done.accept(NONE)),
-            cause -> done.accept(NONE));
+                    _ -> done.accept(NONE)),
+            _ -> done.accept(NONE));
     local.storedHere(
         key,
         true,

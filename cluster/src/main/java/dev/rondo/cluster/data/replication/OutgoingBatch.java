@@ -61,7 +61,7 @@ final class OutgoingBatch implements Requests.Outcome {
     if (!state.isLive(node)) {
       // suspecting the node has failed only the requests that were already in flight
       failed(Requests.Failure.UNSENT);
-    } else if (groups.get(0).records().isLarge()) {
+    } else if (groups.getFirst().records().isLarge()) {
       queue.ended(this, false, timers.nowNanos());
       groups.forEach(group -> group.split().forEach(this::sendAlone));
     } else {
@@ -72,7 +72,7 @@ final class OutgoingBatch implements Requests.Outcome {
           state.addressOf(node),
           ConnectionClass.DATA,
           earliestDeadlineNanos(),
-          id -> new WriteMessages.Batch(id, groups.get(0).records().epoch(), count, bytes),
+          id -> new WriteMessages.Batch(id, groups.getFirst().records().epoch(), count, bytes),
           this);
     }
   }
@@ -84,7 +84,7 @@ final class OutgoingBatch implements Requests.Outcome {
   }
 
   private long earliestDeadlineNanos() {
-    long earliest = groups.get(0).records().deadlineNanos();
+    long earliest = groups.getFirst().records().deadlineNanos();
     for (Outgoing group : groups) {
       earliest += Math.min(0, group.records().deadlineNanos() - earliest);
     }
@@ -101,7 +101,7 @@ final class OutgoingBatch implements Requests.Outcome {
   }
 
   private static BatchCodec.Item itemOf(Outgoing write) {
-    return write.records().items().get(0);
+    return write.records().items().getFirst();
   }
 
   @Override

@@ -81,7 +81,7 @@ public final class PeerCopies implements OtherCopies {
         .forEach((node, stored) ->
             stored
                 .filter(entry -> !entry.isLoaded())
-                .ifPresent(offer -> large.add(client.copy(node, key))));
+                .ifPresent(_ -> large.add(client.copy(node, key))));
     Collection<Optional<Entry>> copies = answers.values().values();
     Entry merged =
         copies.stream()

@@ -177,7 +177,7 @@ public final class ReadService {
   public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
     table
         .on(ReadMessages.Read.class, this::read)
-        .on(ReadMessages.ReadRest.class, (from, read, replyTo) -> readRest(read, replyTo))
-        .on(ReadMessages.ReadChanges.class, (from, read, replyTo) -> readChanges(read, replyTo));
+        .on(ReadMessages.ReadRest.class, (_, read, replyTo) -> readRest(read, replyTo))
+        .on(ReadMessages.ReadChanges.class, (_, read, replyTo) -> readChanges(read, replyTo));
   }
 }

@@ -36,7 +36,7 @@ public final class RemoteCopy implements RangeSource {
   /** Limits the bandwidth of a transfer. */
   public interface Pace {
     /** For transfers that clients may wait for. */
-    Pace UNLIMITED = (bytes, next) -> next.run();
+    Pace UNLIMITED = (_, next) -> next.run();
 
     /** Counts bytes that were transferred, and continues when the limit allows it. */
     void after(long bytes, Runnable next);

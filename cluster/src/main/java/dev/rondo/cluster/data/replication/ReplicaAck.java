@@ -48,7 +48,7 @@ public enum ReplicaAck {
 
   /** Reports the outcome of a task as that of a write. */
   public static Completion<Done> from(Consumer<ReplicaAck> result) {
-    return Completions.of(done -> result.accept(OK), cause -> result.accept(FAILED));
+    return Completions.of(_ -> result.accept(OK), _ -> result.accept(FAILED));
   }
 
   /** Adapts a completion so that it succeeds only if the replica has confirmed the write. */

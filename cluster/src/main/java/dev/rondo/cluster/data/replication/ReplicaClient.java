@@ -97,7 +97,7 @@ public final class ReplicaClient {
   /** Reads a copy: the stored entry, or only its version if no more is requested. */
   public void read(
       NodeId node, Key key, ReadKind kind, long deadlineNanos, Completion<Optional<Entry>> done) {
-    read(node, key, kind, deadlineNanos, () -> {}, term -> {}, done);
+    read(node, key, kind, deadlineNanos, () -> {}, _ -> {}, done);
   }
 
   /**
@@ -246,7 +246,7 @@ public final class ReplicaClient {
                     node,
                     key,
                     deadlineNanos,
-                    Completions.then(done, nearer -> missing(node, key, deadlineNanos, done)));
+                    Completions.then(done, _ -> missing(node, key, deadlineNanos, done)));
               } else {
                 missed.since(key, seen, done);
               }
@@ -395,7 +395,7 @@ public final class ReplicaClient {
         found ->
             found.ifPresentOrElse(
                 row -> send(to, key, row, () -> writeWhole(to, key, result), result), withoutRow),
-        cause -> result.accept(ReplicaAck.FAILED));
+        _ -> result.accept(ReplicaAck.FAILED));
   }
 
   void send(Destination to, Key key, byte[] row, Runnable needsEntry, Consumer<ReplicaAck> result) {

@@ -39,7 +39,7 @@ final class TransactionResend {
         changes.rows(),
         1,
         (row, done) -> prepare(row, Completions.map(done, this::add)),
-        Completions.of(all -> send(), cause -> result.accept(ReplicaAck.FAILED)));
+        Completions.of(_ -> send(), _ -> result.accept(ReplicaAck.FAILED)));
   }
 
   private Done add(KeyedRow prepared) {
@@ -79,7 +79,7 @@ final class TransactionResend {
 
   private void prepareLarge(KeyedRow sent, byte[] missed, Completion<KeyedRow> done) {
     if (OfferCodec.isOffer(missed)) {
-      client.writeOwn(to, sent.key(), ReplicaAck.to(Completions.map(done, fetched -> sent)));
+      client.writeOwn(to, sent.key(), ReplicaAck.to(Completions.map(done, _ -> sent)));
     } else {
       done.success(new KeyedRow(sent.key(), missed));
     }

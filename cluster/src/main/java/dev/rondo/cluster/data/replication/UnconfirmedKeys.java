@@ -111,7 +111,7 @@ public final class UnconfirmedKeys {
   }
 
   /** A write that needs no tracking, because no read that relies on this node alone can see it. */
-  public static final OpenWrite UNTRACKED = hasMajority -> {};
+  public static final OpenWrite UNTRACKED = _ -> {};
 
   /**
    * Combines the writes of a transaction's keys so that they end together. Each must already know
@@ -272,7 +272,7 @@ public final class UnconfirmedKeys {
 
   private void change(Key key, Effect effect) {
     List<Runnable> ready = new ArrayList<>(0);
-    byKey.compute(key, (same, before) -> changed(before, effect, ready));
+    byKey.compute(key, (_, before) -> changed(before, effect, ready));
     ready.forEach(Runnable::run);
   }
 

@@ -123,7 +123,7 @@ public final class WriteService {
             importer.importRecord(
                 record,
                 Completions.of(
-                    done -> answer.accept(Status.OK), cause -> answer.accept(Status.NOT_READY)));
+                    _ -> answer.accept(Status.OK), _ -> answer.accept(Status.NOT_READY)));
           } else {
             answer.accept(merged);
           }
@@ -204,9 +204,7 @@ public final class WriteService {
     Consumer<Status> answer =
         status -> replies.send(new WriteMessages.WriteReply(write.id(), status));
     local.runBySize(
-        write.row().length,
-        () -> writeRow(from, write, answer),
-        cause -> answer.accept(Status.FAILED));
+        write.row().length, () -> writeRow(from, write, answer), _ -> answer.accept(Status.FAILED));
   }
 
   private void writeRow(NodeId from, WriteMessages.Write write, Consumer<Status> answer) {
@@ -295,7 +293,7 @@ public final class WriteService {
       Completion<Boolean> merged =
           Completions.then(
               this,
-              changed -> {
+              _ -> {
                 early.merged(row.key());
                 success(true);
               });

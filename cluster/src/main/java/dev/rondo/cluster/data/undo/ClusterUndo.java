@@ -213,7 +213,7 @@ public final class ClusterUndo implements FlushUndo {
 
   /** Registers the messages that this class handles. */
   public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
-    table.on(Undo.class, (from, request, replyTo) -> reply(request, replyTo));
+    table.on(Undo.class, (_, request, replyTo) -> reply(request, replyTo));
   }
 
   private void reply(Undo request, ReplyTo replyTo) {

@@ -51,8 +51,7 @@ public final class FlushRings {
       rings = kept;
       store.execute(
           this::save,
-          Completions.of(
-              saved -> {}, cause -> LOG.warn("the ring of a flush cannot be saved", cause)));
+          Completions.of(_ -> {}, cause -> LOG.warn("the ring of a flush cannot be saved", cause)));
     }
   }
 

@@ -88,7 +88,7 @@ final class KeyUndo {
   /** Adds a replica's version. Of equal ones, the first is read. */
   void add(NodeId node, FlushedCopy.Version row) {
     Candidate added = new Candidate(node, row);
-    List<Candidate> known = flushes.computeIfAbsent(row.name().time(), first -> new ArrayList<>(1));
+    List<Candidate> known = flushes.computeIfAbsent(row.name().time(), _ -> new ArrayList<>(1));
     if (known.stream().noneMatch(other -> other.covers(added))) {
       known.removeIf(added::covers);
       known.add(added);
@@ -124,7 +124,7 @@ final class KeyUndo {
         1,
         this::undo,
         Completions.of(
-            all -> done.success(Optional.ofNullable(outcome)),
+            _ -> done.success(Optional.ofNullable(outcome)),
             cause -> {
               if (concernsOneKey(cause)) {
                 LOG.warn("the flushed key {} cannot be restored: {}", key, cause.getMessage());
@@ -162,7 +162,7 @@ final class KeyUndo {
 
   private static Entry merged(List<Entry> rows) {
     if (rows.size() == 1) {
-      return rows.get(0);
+      return rows.getFirst();
     }
     rows.forEach(RowEncoding::requireFitsMemory);
     return rows.stream().map(Entry::inMemory).reduce(Entry::merge).orElseThrow();
@@ -191,7 +191,7 @@ final class KeyUndo {
                       });
               compute(
                   saved.isTemporary(),
-                  () -> new KeyRestore(origin, parts.next(maxBytes, maxElements, value -> true)),
+                  () -> new KeyRestore(origin, parts.next(maxBytes, maxElements, _ -> true)),
                   Completions.then(
                       done, update -> target.keyspace().updateUnderLease(key, update, written)));
             })

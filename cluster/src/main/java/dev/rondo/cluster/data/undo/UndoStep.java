@@ -171,7 +171,7 @@ final class UndoStep {
     Map<NodeId, List<Candidate>> wanted = new LinkedHashMap<>();
     for (KeyUndo key : keys) {
       for (Candidate each : key.toRead()) {
-        wanted.computeIfAbsent(each.node, first -> new ArrayList<>()).add(each);
+        wanted.computeIfAbsent(each.node, _ -> new ArrayList<>()).add(each);
       }
     }
     Answers.<List<Held>>gather(
@@ -216,7 +216,7 @@ final class UndoStep {
                     })),
         Completions.map(
             ended,
-            all ->
+            _ ->
                 new UndoProgress(
                     nextCursor,
                     IntStream.range(0, counts.length()).mapToObj(counts::get).toList())));

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 public final class GenerationRules {
   private volatile BooleanSupplier hasRegions = () -> false;
   private volatile BooleanSupplier keepsHistories = () -> false;
-  private volatile Predicate<Key> hasFinalDeletion = key -> false;
-  private volatile Predicate<Key> hasCounterRule = key -> false;
+  private volatile Predicate<Key> hasFinalDeletion = _ -> false;
+  private volatile Predicate<Key> hasCounterRule = _ -> false;
 
   /** What a write does to its key. */
   public enum Kind {

@@ -35,7 +35,7 @@ public record Versioning(
         deletions,
         ClockPruning.DEFAULT,
         () -> false,
-        database -> false,
+        _ -> false,
         new GenerationRules());
   }
 

@@ -170,7 +170,7 @@ final class Gossiper {
   private boolean isOfOutdatedNode(NodeId from, Digest digest) {
     Report known = table.get(from);
     if (known != null && !digest.answer() && !digest.rows().isEmpty()) {
-      Row own = digest.rows().get(0);
+      Row own = digest.rows().getFirst();
       if (own.id().equals(from) && own.version().incarnation() == known.member().incarnation()) {
         outdated.refuseIfOutdated(known.member());
       }

@@ -24,7 +24,7 @@ final class ListenerQueue {
   @GuardedBy("this")
   private final ArrayDeque<Change> waiting = new ArrayDeque<>();
 
-  private final Loop delivery = new Loop(loop -> deliverAll());
+  private final Loop delivery = new Loop(_ -> deliverAll());
 
   void add(MembershipListener listener) {
     listeners.add(listener);

@@ -261,7 +261,7 @@ public final class Membership {
     }
     for (Outgoing packet : out) {
       // a packet that cannot be sent counts as lost, and the next round repeats its contents
-      var unused =
+      var _ =
           transport.send(
               packet.to(),
               ConnectionClass.GOSSIP,
@@ -272,6 +272,6 @@ public final class Membership {
 
   /** Registers the messages that this class handles. */
   public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
-    table.on(Message.Gossip.class, (from, gossip, replyTo) -> receive(from, gossip));
+    table.on(Message.Gossip.class, (from, gossip, _) -> receive(from, gossip));
   }
 }

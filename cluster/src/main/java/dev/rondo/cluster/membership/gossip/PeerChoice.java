@@ -80,7 +80,7 @@ final class PeerChoice {
     for (Member member : table.others()) {
       if (!detector.isSuspect(member.id())) {
         regions
-            .computeIfAbsent(member.dataCentre(), first -> new ArrayList<>())
+            .computeIfAbsent(member.dataCentre(), _ -> new ArrayList<>())
             .add(member.busAddress());
       }
     }

@@ -63,7 +63,7 @@ final class Refutation {
     boolean claimed = claimedIncarnation >= incarnation;
     if (self.member().hasLeft()
         || olderTwin != null
-        || !(claimed || isSuspectedBy(witness -> true))
+        || !(claimed || isSuspectedBy(_ -> true))
         || (everRefuted && nowNanos - lastNanos < minIntervalNanos)) {
       return false;
     }

@@ -60,7 +60,7 @@ final class ReportExchange {
       return digest(false, true, shared, rows);
     }
     List<Row> some = new ArrayList<>(most);
-    some.add(rows.get(0));
+    some.add(rows.getFirst());
     List<Row> others = rows.subList(1, rows.size());
     int start = Math.floorMod(cursor, others.size());
     for (int i = 0; i < most - 1; i++) {

@@ -41,6 +41,6 @@ public final class UnreachableNodes implements MembershipListener {
 
   /** A caller may see a change before this listener is notified of it. */
   private long since(NodeId node) {
-    return sinceNanos.computeIfAbsent(node, unused -> nanoClock.getAsLong());
+    return sinceNanos.computeIfAbsent(node, _ -> nanoClock.getAsLong());
   }
 }

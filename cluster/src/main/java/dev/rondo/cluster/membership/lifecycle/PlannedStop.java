@@ -40,7 +40,7 @@ public final class PlannedStop {
    * @param limitMillis how long accepted requests may take after that
    */
   public void begin(long heardByAllMillis, long limitMillis) {
-    var unused =
+    var _ =
         scheduler.schedule(
             heardByAllMillis,
             () -> {
@@ -52,7 +52,7 @@ public final class PlannedStop {
   /** The last pause lets the last replies pass the commit. */
   private void awaitIdle(long leftMillis) {
     boolean isOver = leftMillis <= 0 || (forwarded.isIdle() && areWritesDelivered.getAsBoolean());
-    var unused =
+    var _ =
         scheduler.schedule(
             CHECK_MILLIS, isOver ? done : () -> awaitIdle(leftMillis - CHECK_MILLIS));
   }

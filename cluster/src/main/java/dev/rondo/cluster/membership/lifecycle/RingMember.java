@@ -94,9 +94,7 @@ public final class RingMember {
   }
 
   public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
-    table.on(
-        WriteMessages.HintsDelivered.class,
-        (from, notice, replyTo) -> hintsDelivered(from, notice));
+    table.on(WriteMessages.HintsDelivered.class, (from, notice, _) -> hintsDelivered(from, notice));
   }
 
   /** Called several times a second. */

@@ -114,7 +114,7 @@ public final class BusListener implements AutoCloseable {
     if (handshakes.incrementAndGet() > to.context.limits().maxHandshakes()) {
       handshakes.decrementAndGet();
       LOG.debug("too many handshakes at once, refused {}", channel.remoteAddress());
-      var unused = channel.close();
+      var _ = channel.close();
       return;
     }
     channels.add(channel);
@@ -158,7 +158,7 @@ public final class BusListener implements AutoCloseable {
     private void moveToGossipLoop() {
       channel
           .deregister()
-          .addListener(left -> {
+          .addListener(_ -> {
             if (channel.isOpen()) {
               gossipLoop.register(channel).addListener(this::moved);
             }
@@ -170,7 +170,7 @@ public final class BusListener implements AutoCloseable {
         channel.config().setAutoRead(true);
       } else {
         LOG.warn("a connection for gossip cannot be served", registered.cause());
-        var unused = channel.close();
+        var _ = channel.close();
       }
     }
 
@@ -203,7 +203,7 @@ public final class BusListener implements AutoCloseable {
         .forEach(socket -> socket.close().syncUninterruptibly());
     for (Channel channel : channels) {
       if (channel.pipeline().get(HandshakeHandler.class) != null) {
-        var unused = channel.close();
+        var _ = channel.close();
       }
     }
     connections.forEach(ServedConnection::end);

@@ -93,14 +93,14 @@ public final class CommitGates implements Iterations {
   public void execute(Runnable task) {
     try {
       loops[(int) (Thread.currentThread().getId() % loops.length)].execute(task);
-    } catch (RejectedExecutionException e) {
+    } catch (RejectedExecutionException _) {
       LOG.debug("the event loops have ended before a write was sent");
     }
   }
 
   @Override
   public void later(Duration delay, Runnable task) {
-    var unused = loops[currentLoop()].schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+    var _ = loops[currentLoop()].schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   @Override

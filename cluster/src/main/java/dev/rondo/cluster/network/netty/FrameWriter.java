@@ -82,7 +82,7 @@ final class FrameWriter {
         open = null;
       }
       queuedBytes -= piece.readableBytes();
-      var unused = channel.write(piece, channel.voidPromise());
+      var _ = channel.write(piece, channel.voidPromise());
     }
     return before - queuedBytes;
   }

@@ -70,7 +70,7 @@ final class Handshake {
   private byte @Nullable [] otherHello;
   private @Nullable RemoteNode remote;
   private boolean certified;
-  private IntPredicate isExpected = port -> true;
+  private IntPredicate isExpected = _ -> true;
   private boolean challenged;
   private boolean admitted;
   private boolean provedPassword;
@@ -221,9 +221,7 @@ final class Handshake {
    */
   private List<ClusterSecret> offeredSecrets() {
     List<ClusterSecret> all = self.secrets();
-    return requireNonNull(remote).version() < KNOWS_ROTATION
-        ? List.of(all.get(all.size() - 1))
-        : all;
+    return requireNonNull(remote).version() < KNOWS_ROTATION ? List.of(all.getLast()) : all;
   }
 
   private static byte[] prove(List<ClusterSecret> secrets, byte[]... parts) {

@@ -134,7 +134,7 @@ final class HandshakeHandler extends ByteToMessageDecoder {
   }
 
   private static void send(ChannelHandlerContext ctx, Packet packet) {
-    var unused = ctx.writeAndFlush(bytes(ctx, packet));
+    var _ = ctx.writeAndFlush(bytes(ctx, packet));
   }
 
   private static ByteBuf bytes(ChannelHandlerContext ctx, Packet packet) {
@@ -153,7 +153,7 @@ final class HandshakeHandler extends ByteToMessageDecoder {
     end();
     outcome.failed(refusal, handshake.claimed());
     if (last == null) {
-      var unused = ctx.close();
+      var _ = ctx.close();
     } else {
       ctx.writeAndFlush(bytes(ctx, last)).addListener(ChannelFutureListener.CLOSE);
     }
@@ -179,6 +179,6 @@ final class HandshakeHandler extends ByteToMessageDecoder {
     } else {
       LOG.error("a handshake failed", cause);
     }
-    var unused = ctx.close();
+    var _ = ctx.close();
   }
 }

@@ -138,7 +138,7 @@ final class Link implements Wire.Owner {
     try {
       loop.execute(task);
       return true;
-    } catch (RejectedExecutionException e) {
+    } catch (RejectedExecutionException _) {
       LOG.debug("the event loops ended before the link with {}", address);
       return false;
     }
@@ -420,7 +420,7 @@ final class Link implements Wire.Owner {
     if (wire != null) {
       wire.closeWhenSent();
     } else if (channel != null) {
-      var unused = channel.close();
+      var _ = channel.close();
     } else if (before == Phase.IDLE) {
       ended.complete(null);
     }
@@ -431,7 +431,7 @@ final class Link implements Wire.Owner {
     runOnLoop(() -> {
       phase = Phase.CLOSED;
       if (channel != null) {
-        var unused = channel.close();
+        var _ = channel.close();
       }
     });
   }

@@ -85,7 +85,7 @@ public final class LoopAffinity implements Executor {
   private void schedule(EventLoop serving) {
     try {
       serving.execute(runOldest);
-    } catch (RejectedExecutionException e) {
+    } catch (RejectedExecutionException _) {
       LOG.debug("the event loops ended before the connection with {}", channel.remoteAddress());
       tasks.clear();
     }
@@ -131,7 +131,7 @@ public final class LoopAffinity implements Executor {
     EventLoop old = channel.eventLoop();
     channel
         .deregister()
-        .addListener(left -> {
+        .addListener(_ -> {
           // Netty deregisters in a later task, so requests may have arrived meanwhile.
           if (isSettled.getAsBoolean() && hasSentAll()) {
             loop = null;
@@ -150,9 +150,9 @@ public final class LoopAffinity implements Executor {
 
   private void register(EventLoop target, Runnable ended) {
     if (channel.isOpen()) {
-      var unused =
+      var _ =
           target.register(
-              new DefaultChannelPromise(channel, target).addListener(done -> arrive(ended)));
+              new DefaultChannelPromise(channel, target).addListener(_ -> arrive(ended)));
     } else {
       arrive(ended);
     }

@@ -71,7 +71,7 @@ public final class NameResolver implements AutoCloseable {
     }
     try {
       thread.execute(() -> done.accept(lookUp(address)));
-    } catch (RejectedExecutionException e) {
+    } catch (RejectedExecutionException _) {
       done.accept(null);
     }
   }
@@ -82,9 +82,9 @@ public final class NameResolver implements AutoCloseable {
    */
   List<NodeAddress> machinesOf(NodeAddress name) {
     if (machines.putIfAbsent(name, List.of(name)) == null) {
-      var unused = lookUp(name);
+      var _ = lookUp(name);
     } else if (refreshing.add(name)) {
-      resolve(name, found -> refreshing.remove(name));
+      resolve(name, _ -> refreshing.remove(name));
     }
     return Objects.requireNonNull(machines.get(name));
   }
@@ -94,9 +94,9 @@ public final class NameResolver implements AutoCloseable {
       List<InetAddress> all = List.of(names.lookUp(address.host()));
       // before the connection, so a node never reaches itself by a name without knowing of the
       // others
-      machines.computeIfPresent(address, (name, old) -> machines(name, all));
-      return new InetSocketAddress(all.get(0), address.port());
-    } catch (UnknownHostException e) {
+      machines.computeIfPresent(address, (name, _) -> machines(name, all));
+      return new InetSocketAddress(all.getFirst(), address.port());
+    } catch (UnknownHostException _) {
       return null;
     }
   }
@@ -107,7 +107,7 @@ public final class NameResolver implements AutoCloseable {
    */
   private static List<NodeAddress> machines(NodeAddress name, List<InetAddress> all) {
     List<InetAddress> alike =
-        all.stream().filter(all.get(0).getClass()::isInstance).distinct().toList();
+        all.stream().filter(all.getFirst().getClass()::isInstance).distinct().toList();
     return alike.size() == 1 || alike.stream().allMatch(NameResolver::isOfOwnInterface)
         ? List.of(name)
         : alike.stream().map(each -> new NodeAddress(each.getHostAddress(), name.port())).toList();

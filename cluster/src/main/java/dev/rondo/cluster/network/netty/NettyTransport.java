@@ -164,10 +164,10 @@ public final class NettyTransport implements Transport, AutoCloseable {
             links.stream().map(Link::ended).toArray(CompletableFuture<?>[]::new));
     try {
       ended.get(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (TimeoutException e) {
+    } catch (TimeoutException _) {
       LOG.debug("some peers do not accept their waiting messages");
       links.forEach(Link::closeNow);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       links.forEach(Link::closeNow);
     } catch (ExecutionException e) {

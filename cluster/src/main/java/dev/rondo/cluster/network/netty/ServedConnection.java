@@ -151,7 +151,7 @@ final class ServedConnection implements Wire.Owner {
       }
       try {
         loop.execute(() -> enterGate(reply));
-      } catch (RejectedExecutionException e) {
+      } catch (RejectedExecutionException _) {
         LOG.debug("the event loops ended before a connection with {}", remote.address());
       }
     }

@@ -49,7 +49,7 @@ final class Sockets {
   static void abort(Channel channel) {
     if (channel.isOpen()) {
       channel.config().setOption(ChannelOption.SO_LINGER, 0);
-      var unused = channel.close();
+      var _ = channel.close();
     }
   }
 

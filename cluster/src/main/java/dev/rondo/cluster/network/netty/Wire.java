@@ -156,7 +156,7 @@ final class Wire extends ChannelInboundHandlerAdapter {
   // Closing.
 
   void closeNow() {
-    var unused = channel.close();
+    var _ = channel.close();
   }
 
   /** Closes when everything written so far is sent. */

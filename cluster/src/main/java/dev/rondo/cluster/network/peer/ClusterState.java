@@ -298,7 +298,7 @@ public interface ClusterState {
   /** The live replica that answers a read alone at some level; null when there is none. */
   default @Nullable NodeId nearest(int slot, Level level) {
     List<NodeId> readers = readers(replicasOfLevel(level, replicas(slot)));
-    return readers.isEmpty() ? null : readers.get(0);
+    return readers.isEmpty() ? null : readers.getFirst();
   }
 
   /** Whether a level needs a majority of all replicas, so that its writes need the lease. */

@@ -28,7 +28,7 @@ public record ReplyCallback<R extends Message.Reply>(
    * for any failure.
    */
   public ReplyCallback(Class<R> type, Consumer<R> replied, Runnable failed) {
-    this(type, Completions.of(replied, cause -> failed.run()));
+    this(type, Completions.of(replied, _ -> failed.run()));
   }
 
   /** Throws a failure of kind UNAVAILABLE unless a replica has answered OK. */

@@ -283,7 +283,7 @@ public final class Requests {
 
   private Peer peer(NodeId node) {
     Peer known = peers.get(node);
-    return known != null ? known : peers.computeIfAbsent(node, id -> new Peer(limits));
+    return known != null ? known : peers.computeIfAbsent(node, _ -> new Peer(limits));
   }
 
   /**

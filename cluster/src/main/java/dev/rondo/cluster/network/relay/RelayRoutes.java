@@ -201,7 +201,7 @@ public final class RelayRoutes {
                 node.id(), ConnectionClass.GOSSIP, new ClockMessages.Clock(id), PROBE_MILLIS),
         new ReplyCallback<>(
             Message.Reply.class,
-            reply -> probed(node.id(), hop.id(), true),
+            _ -> probed(node.id(), hop.id(), true),
             () -> probed(node.id(), hop.id(), false)));
   }
 

@@ -125,7 +125,7 @@ public final class RelayService {
   /** Registers the messages that this class handles. */
   public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
     table
-        .on(RelayMessages.Relay.class, (from, relay, replyTo) -> receive(relay, replyTo))
-        .on(RelayMessages.RelayReply.class, (from, reply, replyTo) -> replied(from, reply));
+        .on(RelayMessages.Relay.class, (_, relay, replyTo) -> receive(relay, replyTo))
+        .on(RelayMessages.RelayReply.class, (from, reply, _) -> replied(from, reply));
   }
 }

@@ -137,7 +137,7 @@ public final class RelayingTransport implements Transport {
     }
     for (Member member : view.live()) { // a node that is down may have passed its address on
       byAddress.put(
-          member.busAddress(), byNode.computeIfAbsent(member.id(), id -> new Path(member)));
+          member.busAddress(), byNode.computeIfAbsent(member.id(), _ -> new Path(member)));
     }
   }
 

@@ -58,7 +58,7 @@ public final class Batcher<T> {
     boolean begins = false;
     if (batch == null
         || !limits.allow(batch.count + count, batch.bytes + bytes)
-        || !mayShare.test(batch.items.get(0), item)) {
+        || !mayShare.test(batch.items.getFirst(), item)) {
       batch = new Batch<>();
       waiting.add(batch);
       begins = true;

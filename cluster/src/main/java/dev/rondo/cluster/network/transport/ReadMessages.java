@@ -119,7 +119,7 @@ public interface ReadMessages {
       Status status = in.status();
       int parts = in.below(HAS_TERM + HAS_LEASEHOLDER);
       if ((parts & HAS_LEASEHOLDER) != 0) {
-        var unused = in.node(); // release 0.1.0 sends it to readers that gossip has not named yet
+        var _ = in.node(); // release 0.1.0 sends it to readers that gossip has not named yet
       }
       long term = (parts & HAS_TERM) == 0 ? 0 : in.hybridTime();
       return new ReadReply(id, status, (parts & HAS_ROW) == 0 ? null : in.tail(), term);

@@ -197,7 +197,7 @@ public final class CleanSlots {
   public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
     table.on(
         AskOpenWrites.class,
-        (from, asked, replyTo) ->
+        (_, asked, replyTo) ->
             replyTo.send(new OpenWrites(asked.id(), SlotRuns.encode(openSlots(asked.epoch())))));
   }
 }

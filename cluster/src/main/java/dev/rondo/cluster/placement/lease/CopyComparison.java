@@ -147,11 +147,11 @@ public final class CopyComparison {
             }
           };
       // the store logs its failures
-      store.leaves(first, last, Completions.of(mine -> askOthers(mine, end), cause -> end.run()));
+      store.leaves(first, last, Completions.of(mine -> askOthers(mine, end), _ -> end.run()));
     }
 
     private void askOthers(List<SlotLeaves> mine, Runnable end) {
-      count(index -> true, end);
+      count(_ -> true, end);
       List<NodeId> others = state.live(replicas);
       others.removeIf(node -> node.equals(state.self()) || !hasGrantedAll(node));
       Answers.<Done>gather(
@@ -169,7 +169,7 @@ public final class CopyComparison {
                         }
                         answered.success(Done.DONE);
                       })),
-          all -> end.run());
+          _ -> end.run());
     }
 
     private boolean hasGrantedAll(NodeId node) {

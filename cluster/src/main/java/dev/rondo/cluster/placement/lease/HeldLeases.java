@@ -122,7 +122,7 @@ final class HeldLeases {
    * @param replicas returns the replicas of a slot
    */
   void granted(NodeId by, Round round, BitSet slots, IntFunction<List<NodeId>> replicas) {
-    Grantor grantor = grantors.computeIfAbsent(by, id -> new Grantor());
+    Grantor grantor = grantors.computeIfAbsent(by, _ -> new Grantor());
     Round latest = grantor.latest;
     if (latest != null && !latest.isBefore(round)) {
       return; // an answer that was overtaken by a later one
@@ -186,7 +186,7 @@ final class HeldLeases {
   private void set(int first, int end, @Nullable Majority majority) {
     Granted granted = null;
     if (majority != null) {
-      granted = byMajority.computeIfAbsent(majority, same -> new Granted());
+      granted = byMajority.computeIfAbsent(majority, _ -> new Granted());
       granted.slots.set(first, end);
       granted.round = majority.round();
     }

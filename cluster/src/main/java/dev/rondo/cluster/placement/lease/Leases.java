@@ -468,7 +468,7 @@ public final class Leases implements SlotLeases {
       end = SlotRuns.endOfSameReplicas(first, slots.nextClearBit(first), state::replicas);
       for (NodeId node : state.replicas(first)) {
         if (!node.equals(state.self())) {
-          byNode.computeIfAbsent(node, id -> new BitSet(Slots.COUNT)).set(first, end);
+          byNode.computeIfAbsent(node, _ -> new BitSet(Slots.COUNT)).set(first, end);
         }
       }
     }

@@ -119,13 +119,13 @@ final class BodyFetch {
             2,
             Done.DONE,
             Completions.of(
-                all -> {
+                _ -> {
                   reached(place);
                   intake.whenDue(Objects.requireNonNull(next.get()));
                 },
                 cause -> {
                   LOG.debug("a chunk of bodies is requested again", cause);
-                  var unused = node.scheduler().schedule(RETRY_MILLIS, () -> start(done));
+                  var _ = node.scheduler().schedule(RETRY_MILLIS, () -> start(done));
                 }));
     if (place.isEnd()) {
       both.success(Done.DONE);
@@ -147,8 +147,7 @@ final class BodyFetch {
                   })));
     }
     // neither an event loop nor the timers' thread should spend milliseconds on a chunk
-    node.store()
-        .execute(() -> true, Completions.then(both, onThread -> intake.merge(from, rows, both)));
+    node.store().execute(() -> true, Completions.then(both, _ -> intake.merge(from, rows, both)));
   }
 
   private void reached(Place place) {

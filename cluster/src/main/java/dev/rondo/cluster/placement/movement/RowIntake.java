@@ -72,7 +72,7 @@ final class RowIntake {
 
   /** Runs a step when the bandwidth allows more, as a task of its own. */
   void whenDue(Runnable step) {
-    var unused = node.scheduler().schedule(0, () -> bandwidth.whenFree(step));
+    var _ = node.scheduler().schedule(0, () -> bandwidth.whenFree(step));
   }
 
   /** Merges whole rows, and fetches those that are only offered. */

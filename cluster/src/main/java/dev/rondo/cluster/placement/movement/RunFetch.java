@@ -107,7 +107,7 @@ record RunFetch(
         senders.get(sender),
         rows,
         Completions.of(
-            all -> intake.whenDue(next),
+            _ -> intake.whenDue(next),
             cause -> {
               LOG.warn("a row cannot be fetched", cause);
               again.run();
@@ -158,7 +158,7 @@ record RunFetch(
 
   private void retry(Runnable step) {
     if (!isStopped.getAsBoolean()) {
-      var unused = node.scheduler().schedule(RETRY_MILLIS, step);
+      var _ = node.scheduler().schedule(RETRY_MILLIS, step);
     }
   }
 }

@@ -101,7 +101,7 @@ final class SlotClearing {
             },
             cause -> {
               LOG.warn("rows of slots {} to {} cannot be dropped", run.first(), run.last(), cause);
-              var unused = scheduler.schedule(RETRY_MILLIS, this::dropFirst);
+              var _ = scheduler.schedule(RETRY_MILLIS, this::dropFirst);
             }));
   }
 }

@@ -108,7 +108,7 @@ final class SlotFetch {
           .filter(dependencies.state()::isNear)
           .forEach(node ->
               slots
-                  .computeIfAbsent(node, first -> new BitSet())
+                  .computeIfAbsent(node, _ -> new BitSet())
                   .set(gain.firstSlot(), gain.lastSlot() + 1));
     }
     return slots;
@@ -141,7 +141,7 @@ final class SlotFetch {
   }
 
   private void later(long millis, Runnable step) {
-    var unused = dependencies.scheduler().schedule(millis, step);
+    var _ = dependencies.scheduler().schedule(millis, step);
   }
 
   private synchronized List<Movement> missing() {

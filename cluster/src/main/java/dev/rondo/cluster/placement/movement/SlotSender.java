@@ -162,7 +162,7 @@ public final class SlotSender {
     void turn(Loop loop) {
       store.execute(
           this::addSteadyRows,
-          Completions.of(added -> sendOrRead(loop), cause -> fail(pull, cause, replyTo)));
+          Completions.of(_ -> sendOrRead(loop), cause -> fail(pull, cause, replyTo)));
     }
 
     private boolean addSteadyRows() {
@@ -185,7 +185,7 @@ public final class SlotSender {
         send(position(at));
       } else {
         Completion<Done> next =
-            Completions.of(added -> loop.next(), cause -> fail(pull, cause, replyTo));
+            Completions.of(_ -> loop.next(), cause -> fail(pull, cause, replyTo));
         local.stored(
             rows.get(at).key(),
             pull.kind() != ReadKind.VERSION,
@@ -222,13 +222,13 @@ public final class SlotSender {
     table
         .on(
             RingMessages.FetchRows.class,
-            (from, pull, replyTo) -> account.whenDue(() -> pull(pull, row -> true, replyTo)))
+            (_, pull, replyTo) -> account.whenDue(() -> pull(pull, _ -> true, replyTo)))
         .on(
             RingMessages.FetchUnloggedRows.class,
-            (from, pull, replyTo) ->
+            (_, pull, replyTo) ->
                 account.whenDue(() -> pull(pull.rows(), row -> !row.isLogged(), replyTo)))
         .on(
             RingMessages.FetchBodies.class,
-            (from, pull, replyTo) -> account.whenDue(() -> pullBodies(pull, replyTo)));
+            (_, pull, replyTo) -> account.whenDue(() -> pullBodies(pull, replyTo)));
   }
 }

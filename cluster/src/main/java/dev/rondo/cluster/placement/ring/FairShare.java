@@ -69,8 +69,8 @@ public final class FairShare {
     for (int i = 0; i < nodes.size(); i++) {
       RingNode node = nodes.get(i);
       centres
-          .computeIfAbsent(node.dataCentre(), name -> new LinkedHashMap<>())
-          .computeIfAbsent(node.rack(), name -> new ArrayList<>())
+          .computeIfAbsent(node.dataCentre(), _ -> new LinkedHashMap<>())
+          .computeIfAbsent(node.rack(), _ -> new ArrayList<>())
           .add(i);
     }
     double[] shares = new double[nodes.size()];

@@ -263,7 +263,7 @@ public final class Ring {
 
   /** The first node of a slot's preference list: usually its owner. */
   public NodeId primary(int slot) {
-    return preferences[slot].get(0);
+    return preferences[slot].getFirst();
   }
 
   /**

@@ -77,7 +77,7 @@ public record RingChange(List<Movement> movements, int primarySlots) {
     for (Movement movement : movements) {
       movement
           .to()
-          .ifPresent(to -> result.computeIfAbsent(to, id -> new ArrayList<>()).add(movement));
+          .ifPresent(to -> result.computeIfAbsent(to, _ -> new ArrayList<>()).add(movement));
     }
     return result;
   }

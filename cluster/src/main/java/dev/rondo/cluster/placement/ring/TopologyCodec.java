@@ -71,7 +71,7 @@ public final class TopologyCodec {
   public static Topology decode(byte[] bytes) {
     FieldReader in = new FieldReader(bytes);
     if (hasDonors(bytes)) {
-      var unused = readDonors(in);
+      var _ = readDonors(in);
     }
     return decodeWithoutDonors(in.rest());
   }

@@ -96,7 +96,7 @@ public final class ClusterMerge {
     FormerSlots saved = FormerSlots.decode(node.file().load());
     this.pending = node.rings().ring() == null && wasUsed() ? FormerSlots.ofSingleNode() : saved;
     node.rings().beforeAnotherCluster(this::entering);
-    node.rings().addListener((before, after) -> announce());
+    node.rings().addListener((_, _) -> announce());
     announce();
   }
 
@@ -121,7 +121,7 @@ public final class ClusterMerge {
     } else if (before.ring().contains(self)) {
       save(pending.and(before.ring(), self));
       formerRing = before.ring();
-      var unused = node.scheduler().schedule(FOLLOW_MILLIS, () -> formerRing = null);
+      var _ = node.scheduler().schedule(FOLLOW_MILLIS, () -> formerRing = null);
     } else if (!isInProgress()) {
       save(FormerSlots.ofSingleNode()); // it was no replica, but may have flush times
     }
@@ -206,14 +206,13 @@ public final class ClusterMerge {
 
   private void next(Run run, long cursor) {
     if (cursor != ScanChunk.END) {
-      var unused = node.scheduler().schedule(0, () -> chunk(run, cursor));
+      var _ = node.scheduler().schedule(0, () -> chunk(run, cursor));
       return;
     }
     // an exclusive transaction completes after a commit, so the hints are on disk before the file
     node.local()
         .store()
-        .transactExclusively(
-            rows -> Done.DONE, retrying(() -> next(run, cursor), () -> finish(run)));
+        .transactExclusively(_ -> Done.DONE, retrying(() -> next(run, cursor), () -> finish(run)));
   }
 
   /** Retries this row alone: on busy machines, no whole chunk might ever succeed. */
@@ -228,7 +227,7 @@ public final class ClusterMerge {
     if (deletedAt == 0) {
       send.run();
     } else {
-      delete(key, deletedAt, Completions.then(done, deleted -> send.run()));
+      delete(key, deletedAt, Completions.then(done, _ -> send.run()));
     }
   }
 
@@ -247,8 +246,7 @@ public final class ClusterMerge {
   void handOverNow(Key key, Consumer<Message.Status> answer) {
     Completion<Done> done =
         Completions.of(
-            sent -> answer.accept(Message.Status.OK),
-            cause -> answer.accept(Message.Status.NOT_READY));
+            _ -> answer.accept(Message.Status.OK), _ -> answer.accept(Message.Status.NOT_READY));
     Consumer<@Nullable Entry> send =
         row -> {
           Run run = running;
@@ -265,7 +263,7 @@ public final class ClusterMerge {
                 deletedAt,
                 Completions.then(
                     done,
-                    deleted -> {
+                    _ -> {
                       deletedOnDemand.add(key);
                       node.rows().send(key, run.since(), done);
                     }));
@@ -275,12 +273,12 @@ public final class ClusterMerge {
   }
 
   private Completion<Done> retrying(Runnable again, Runnable next) {
-    return Completions.of(done -> next.run(), cause -> retry(again, cause));
+    return Completions.of(_ -> next.run(), cause -> retry(again, cause));
   }
 
   private void retry(Runnable again, Throwable cause) {
     LOG.debug("data cannot be handed over; retrying", cause);
-    var unused = node.scheduler().schedule(RETRY_MILLIS, again);
+    var _ = node.scheduler().schedule(RETRY_MILLIS, again);
   }
 
   private synchronized void finish(Run run) {

@@ -58,7 +58,7 @@ public record HandoverBarrier(
           }
         };
     Consumer<Done> next =
-        fetched -> {
+        _ -> {
           RequestBarrier flush = local.flushBarrier();
           if (!(keys.isEmpty() ? donors.isEmpty() : donors.containsAll(state.donors()))) {
             retry.run();
@@ -81,7 +81,7 @@ public record HandoverBarrier(
                         deadlineNanos,
                         Completions.attempt(one, HandoverBarrier::requireOk)),
                 all),
-        Completions.of(next, cause -> retry.run()));
+        Completions.of(next, _ -> retry.run()));
   }
 
   private static Done requireOk(Message.Status status) {
@@ -118,7 +118,7 @@ public record HandoverBarrier(
   public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
     table.on(
         RingMessages.HandOver.class,
-        (from, request, replyTo) ->
+        (_, request, replyTo) ->
             own.handOverNow(
                 request.key(),
                 status -> replyTo.send(new WriteMessages.WriteReply(request.id(), status))));

@@ -231,7 +231,7 @@ public final class PlanDriver {
       rings
           .fileThread()
           .execute(() -> {
-            var unused = advance(topology);
+            var _ = advance(topology);
           });
     }
     hurry(topology);
@@ -283,6 +283,6 @@ public final class PlanDriver {
   public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
     table.on(
         RingMessages.TopologyUpdate.class,
-        (from, ring, replyTo) -> rings.fileThread().execute(() -> replyTo.send(adopt(ring))));
+        (_, ring, replyTo) -> rings.fileThread().execute(() -> replyTo.send(adopt(ring))));
   }
 }

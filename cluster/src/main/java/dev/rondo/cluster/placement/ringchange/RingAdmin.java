@@ -21,7 +21,7 @@ import java.util.Optional;
 public final class RingAdmin {
   /** Judges a plan before it starts. It is called under a lock, so it must not wait. */
   public interface Veto {
-    Veto NONE = (present, target) -> Optional.empty();
+    Veto NONE = (_, _) -> Optional.empty();
 
     /** Why the ring must not change to the target; empty if it may. */
     Optional<String> against(Ring present, Ring target);

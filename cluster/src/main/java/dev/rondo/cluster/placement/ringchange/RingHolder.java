@@ -55,8 +55,8 @@ public final class RingHolder implements SharedState {
 
   private final List<BiConsumer<@Nullable Topology, Topology>> entering =
       new CopyOnWriteArrayList<>();
-  private volatile BiPredicate<@Nullable Ring, Ring> mayEnter = (own, other) -> true;
-  private volatile Function<Ring, List<NodeId>> followers = former -> List.of();
+  private volatile BiPredicate<@Nullable Ring, Ring> mayEnter = (_, _) -> true;
+  private volatile Function<Ring, List<NodeId>> followers = _ -> List.of();
   private volatile @Nullable Topology topology;
   private volatile Donors donors = Donors.NONE;
   private volatile Value value = NONE;

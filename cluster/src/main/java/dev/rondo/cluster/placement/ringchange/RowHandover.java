@@ -64,7 +64,7 @@ public record RowHandover(
             since,
             Completions.then(
                 done,
-                renewed ->
+                _ ->
                     Answers.gather(
                         state.live(targets), (node, one) -> write(node, key, one), count)));
   }

@@ -32,7 +32,7 @@ public final class Seeds {
    * name is one seed, because a host may have further addresses at which no node listens.
    */
   private List<NodeAddress> addresses() {
-    return configured.size() == 1 ? transport.machinesOf(configured.get(0)) : configured;
+    return configured.size() == 1 ? transport.machinesOf(configured.getFirst()) : configured;
   }
 
   int size() {

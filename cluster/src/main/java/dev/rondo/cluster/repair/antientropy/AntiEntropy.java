@@ -348,7 +348,7 @@ public final class AntiEntropy {
     }
     if (goesOn) {
       // as a task of its own, so that the stack does not grow
-      var unused = scheduler.schedule(1, this::tick);
+      var _ = scheduler.schedule(1, this::tick);
     }
   }
 

@@ -102,12 +102,12 @@ public final class Bandwidth {
   public void whenFree(Runnable task) {
     long wait = waitMillis();
     if (wait > 0) {
-      var unused = scheduler.schedule(Math.min(wait, RECHECK_MILLIS), () -> whenFree(task));
+      var _ = scheduler.schedule(Math.min(wait, RECHECK_MILLIS), () -> whenFree(task));
     } else if (account.isDue()) {
       task.run();
     } else {
       account.whenDue(() -> {
-        var unused = scheduler.schedule(0, task);
+        var _ = scheduler.schedule(0, task);
       });
     }
   }
@@ -132,7 +132,7 @@ public final class Bandwidth {
     if (isUrgent.getAsBoolean()) {
       task.run();
     } else {
-      var unused = scheduler.schedule(URGENCY_MILLIS, () -> whenUrgent(task, isWaiting, isUrgent));
+      var _ = scheduler.schedule(URGENCY_MILLIS, () -> whenUrgent(task, isWaiting, isUrgent));
     }
   }
 }

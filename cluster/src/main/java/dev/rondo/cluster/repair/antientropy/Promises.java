@@ -104,8 +104,8 @@ final class Promises {
         1,
         (node, given) -> client.promise(node, upTo, given),
         Completions.of(
-            all -> done.accept(state.epoch() == epoch ? remember(upTo, epoch, now) : 0),
-            cause -> done.accept(0)));
+            _ -> done.accept(state.epoch() == epoch ? remember(upTo, epoch, now) : 0),
+            _ -> done.accept(0)));
   }
 
   private synchronized long known(long epoch, long nowNanos) {

@@ -95,7 +95,7 @@ final class Purge {
 
   /** As a task of its own, so that the caller does not wait. */
   private void nextSoon() {
-    var unused = scheduler.schedule(1, this::next);
+    var _ = scheduler.schedule(1, this::next);
   }
 
   private void next() {
@@ -139,7 +139,7 @@ final class Purge {
         chunk -> {
           count(chunk);
           long next = chunk.scanned().nextCursor();
-          var unused =
+          var _ =
               scheduler.schedule(0, next == ScanChunk.END ? done : () -> chunk(run, next, done));
         };
     store.purgeTombstones(run.first(), run.last(), cursor, this::mayGo, orElse(done, goOn));

@@ -47,12 +47,12 @@ final class RepairService {
 
   void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
     table
-        .on(RepairMessages.Hashes.class, (from, asked, replyTo) -> hashes(asked, replyTo))
-        .on(RepairMessages.Versions.class, (from, asked, replyTo) -> versions(asked, replyTo))
-        .on(RepairMessages.Promise.class, (from, asked, replyTo) -> promise(asked, replyTo))
-        .on(RepairMessages.Settle.class, (from, settle, replyTo) -> settle(settle, replyTo))
+        .on(RepairMessages.Hashes.class, (_, asked, replyTo) -> hashes(asked, replyTo))
+        .on(RepairMessages.Versions.class, (_, asked, replyTo) -> versions(asked, replyTo))
+        .on(RepairMessages.Promise.class, (_, asked, replyTo) -> promise(asked, replyTo))
+        .on(RepairMessages.Settle.class, (_, settle, replyTo) -> settle(settle, replyTo))
         .on(RepairMessages.RepairRow.class, this::repairRow)
-        .on(RepairMessages.PurgeRow.class, (from, row, replyTo) -> purgeRow(row, replyTo));
+        .on(RepairMessages.PurgeRow.class, (_, row, replyTo) -> purgeRow(row, replyTo));
   }
 
   private void promise(RepairMessages.Promise asked, ReplyTo replyTo) {
@@ -74,7 +74,7 @@ final class RepairService {
         orFailing(
             refuse,
             slots -> {
-              byte[] hashes = asked.leaves() ? leavesOf(slots.get(0)) : rootsOf(slots);
+              byte[] hashes = asked.leaves() ? leavesOf(slots.getFirst()) : rootsOf(slots);
               replyTo.send(new RepairMessages.HashesReply(asked.id(), Status.OK, hashes));
             }));
   }
@@ -147,7 +147,7 @@ final class RepairService {
         repairRow.key(),
         entry,
         repairRow.settledUpTo(),
-        orFailing(answer, changed -> answer.accept(Status.OK)));
+        orFailing(answer, _ -> answer.accept(Status.OK)));
   }
 
   private void purgeRow(RepairMessages.PurgeRow purgeRow, ReplyTo replyTo) {
@@ -157,10 +157,7 @@ final class RepairService {
       return;
     }
     Purge.dropLeftOver(
-        store,
-        purgeRow.key(),
-        purgeRow.upTo(),
-        orFailing(answer, dropped -> answer.accept(Status.OK)));
+        store, purgeRow.key(), purgeRow.upTo(), orFailing(answer, _ -> answer.accept(Status.OK)));
   }
 
   private static <T> Completion<T> orFailing(Consumer<Status> answer, Consumer<T> next) {

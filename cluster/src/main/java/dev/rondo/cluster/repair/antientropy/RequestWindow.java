@@ -19,7 +19,7 @@ final class RequestWindow {
 
   private final Timers timers;
   private final LinkWindow window = new LinkWindow();
-  private final Loop starts = new Loop(loop -> startAll());
+  private final Loop starts = new Loop(_ -> startAll());
 
   @GuardedBy("this")
   private final Queue<Consumer<Runnable>> waiting = new ArrayDeque<>();

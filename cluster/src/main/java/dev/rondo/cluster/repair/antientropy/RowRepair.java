@@ -40,7 +40,7 @@ final class RowRepair {
     Key key = different.key();
     Completion<Done> counted =
         Completions.of(
-            changed -> {
+            _ -> {
               tally.repaired();
               done.run();
             },
@@ -55,10 +55,7 @@ final class RowRepair {
       case PULL -> pull(key, settledUpTo, counted);
       case PUSH -> push(key, settledUpTo, counted);
       case BOTH ->
-          pull(
-              key,
-              settledUpTo,
-              Completions.then(counted, pulled -> push(key, settledUpTo, counted)));
+          pull(key, settledUpTo, Completions.then(counted, _ -> push(key, settledUpTo, counted)));
       case DROP_MINE ->
           Purge.dropLeftOver(
               parts.store(), key, different.theirSettledUpTo(), Completions.withoutResult(counted));
@@ -70,7 +67,7 @@ final class RowRepair {
               parts.store(),
               key,
               different.myLatest(),
-              Completions.then(counted, gone -> pull(key, settledUpTo, counted)));
+              Completions.then(counted, _ -> pull(key, settledUpTo, counted)));
       case DROP_THEIRS -> parts.client().purgeRow(peer, key, settledUpTo, counted);
     }
   }

@@ -95,7 +95,7 @@ final class SlotComparison {
   private void leaves() {
     Consumer<List<SlotLeaves>> askPeer =
         mine -> {
-          Completion<long[]> compared = orFailing(done, theirs -> compare(mine.get(0), theirs));
+          Completion<long[]> compared = orFailing(done, theirs -> compare(mine.getFirst(), theirs));
           parts.client().hashes(peer, true, slot, slot, compared);
         };
     parts.store().leaves(slot, slot, orFailing(done, askPeer));
@@ -117,7 +117,7 @@ final class SlotComparison {
       return;
     }
     again = true;
-    var unused =
+    var _ =
         parts
             .scheduler()
             .schedule(

@@ -75,7 +75,7 @@ record SlotRange(int first, int last, List<NodeId> replicas, List<NodeId> peers)
     if (!live.contains(state.self())) {
       return List.of();
     }
-    boolean begins = live.get(0).equals(state.self());
+    boolean begins = live.getFirst().equals(state.self());
     Set<NodeId> peers = new HashSet<>(begins ? live : behind);
     peers.remove(state.self());
     return live.stream().filter(peers::contains).toList();

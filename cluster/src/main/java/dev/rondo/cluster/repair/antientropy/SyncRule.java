@@ -12,7 +12,7 @@ interface SyncRule {
 
   /** Merges what the other node has and this one lacks. */
   SyncRule MERGE =
-      (database, mine, theirs, sides) ->
+      (_, mine, theirs, sides) ->
           switch (RepairAction.of(mine, theirs, sides)) {
             case PULL, BOTH -> RepairAction.PULL;
             default -> RepairAction.SAME;

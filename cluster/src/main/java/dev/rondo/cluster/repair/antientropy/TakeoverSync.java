@@ -82,7 +82,7 @@ public final class TakeoverSync {
       progress.put(slot, new Progress(term, state.replicas(slot).size() / 2));
       for (NodeId peer : state.live(state.replicas(slot))) {
         if (!peer.equals(state.self()) && leases.hasGranted(peer, slot)) {
-          slotsOfPeers.computeIfAbsent(peer, first -> new BitSet()).set(slot);
+          slotsOfPeers.computeIfAbsent(peer, _ -> new BitSet()).set(slot);
         }
       }
     }

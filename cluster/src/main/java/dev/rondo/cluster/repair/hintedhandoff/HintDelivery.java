@@ -205,7 +205,7 @@ public final class HintDelivery {
    */
   private void delivered(NodeId target, List<Hint> chunk, Map<Long, Outcome> failures) {
     if (failures.isEmpty()) {
-      hints.remove(target.actor(), chunk.get(chunk.size() - 1).sequence());
+      hints.remove(target.actor(), chunk.getLast().sequence());
       chunk(target);
       return;
     }

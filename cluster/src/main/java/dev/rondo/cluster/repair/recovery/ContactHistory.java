@@ -42,7 +42,7 @@ final class ContactHistory {
   boolean wentBack;
 
   Row of(NodeId member) {
-    return rows.computeIfAbsent(member, id -> new Row());
+    return rows.computeIfAbsent(member, _ -> new Row());
   }
 
   void limitTo(Collection<NodeId> members) {

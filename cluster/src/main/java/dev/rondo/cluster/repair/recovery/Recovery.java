@@ -199,7 +199,7 @@ public final class Recovery {
 
   /** A donor may not have forgotten the flushes of its former cluster yet. */
   private List<Long> ownFlushes() {
-    return flushTimes(state.donors().contains(state.self()) ? database -> 0L : store::flushedUpTo);
+    return flushTimes(state.donors().contains(state.self()) ? _ -> 0L : store::flushedUpTo);
   }
 
   private List<Long> flushTimes(IntFunction<Long> ofDatabase) {
@@ -251,7 +251,7 @@ public final class Recovery {
   private void answered() {
     if (isChecking) {
       tick();
-      var unused = uses.scheduler().schedule(StartCheck.REST_MILLIS, this::tick);
+      var _ = uses.scheduler().schedule(StartCheck.REST_MILLIS, this::tick);
     }
   }
 
@@ -294,7 +294,7 @@ public final class Recovery {
     // gossip needs a moment to name the members that can be reached
     boolean isRegionAwaited = isAwaited || now() - beganMillis < uses.drainMillis();
     for (NodeId member : others) {
-      PeerMerge merge = merges.computeIfAbsent(member, id -> new PeerMerge());
+      PeerMerge merge = merges.computeIfAbsent(member, _ -> new PeerMerge());
       BitSet missing = missing(member);
       isAwaited |= !missing.isEmpty();
       isRegionAwaited |= !missing.isEmpty() && (state.isNear(member) || state.isLive(member));
@@ -356,7 +356,7 @@ public final class Recovery {
       if (placement.replicas().contains(state.self())
           || (placement.contains(state.self()) && !placement.othersTakeHints())) {
         for (NodeId replica : placement.replicas()) {
-          slots.computeIfAbsent(replica, id -> new BitSet()).set(slot);
+          slots.computeIfAbsent(replica, _ -> new BitSet()).set(slot);
         }
       }
     }
@@ -367,7 +367,7 @@ public final class Recovery {
     synchronized (this) {
       merge.ended(slots, now());
     }
-    var unused = uses.scheduler().schedule(0, this::tick);
+    var _ = uses.scheduler().schedule(0, this::tick);
   }
 
   /** The merged rows must be on the disk before the store forgets that it missed them. */
@@ -377,7 +377,7 @@ public final class Recovery {
           store.setRecovered();
           return true;
         },
-        Completions.of(forced -> count(), this::endFailed));
+        Completions.of(_ -> count(), this::endFailed));
   }
 
   private synchronized void count() {
@@ -392,7 +392,7 @@ public final class Recovery {
 
   private void endFailed(Throwable cause) {
     LOG.warn("the merged rows cannot be forced to disk, trying again", cause);
-    var unused = uses.scheduler().schedule(FSYNC_RETRY_MILLIS, this::end);
+    var _ = uses.scheduler().schedule(FSYNC_RETRY_MILLIS, this::end);
   }
 
   /** Registers the messages that this class handles. */

@@ -67,7 +67,7 @@ final class RollbackCounterExchange {
   void ask(List<NodeId> live, boolean needsAll) {
     peers.keySet().removeIf(member -> !state.isLive(member));
     for (NodeId member : live) {
-      Peer peer = peers.computeIfAbsent(member, id -> new Peer());
+      Peer peer = peers.computeIfAbsent(member, _ -> new Peer());
       if (tryBegin(member, peer, needsAll)) {
         requests.send(
             member,

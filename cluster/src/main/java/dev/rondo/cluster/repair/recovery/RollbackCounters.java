@@ -143,7 +143,7 @@ final class RollbackCounters {
   /** Notes that the disk lacks writes, and waits until that is saved. */
   void saveWentBack() {
     wentBack(true);
-    var unused = write();
+    var _ = write();
   }
 
   /** Returns the counters that were written. */

@@ -38,7 +38,7 @@ public record TwinCheck(
             done.accept(contact != null && contact.isTwin());
           }
         };
-    var unused = scheduler.schedule(PATIENCE_MILLIS, decide);
+    var _ = scheduler.schedule(PATIENCE_MILLIS, decide);
     // any request will do: the handshake before it tells who is there
     requests.send(
         self,

@@ -53,7 +53,7 @@ record AppliedWrite<T extends @Nullable Object>(
 
   /** Returns the slot of the first row, or a slot of the request if the write has no rows. */
   int slot() {
-    return part.rows().isEmpty() ? request.slot() : part.rows().get(0).key().slot();
+    return part.rows().isEmpty() ? request.slot() : part.rows().getFirst().key().slot();
   }
 
   /**
@@ -113,7 +113,7 @@ record AppliedWrite<T extends @Nullable Object>(
         Objects.requireNonNull(lease),
         request,
         part.rows(),
-        Completions.of(rewritten -> succeed(), cause -> fail(NO_MAJORITY)));
+        Completions.of(_ -> succeed(), _ -> fail(NO_MAJORITY)));
   }
 
   /** Fails the write without sending it, because a failed commit may have lost its version here. */

@@ -87,7 +87,7 @@ public final class CoordinatedWrites {
             local
                 .writes()
                 .apply(
-                    present.keys().get(0),
+                    present.keys().getFirst(),
                     update,
                     permit(present, lease),
                     new Applied<>(present, lease, update.turn(), RowWrite::result, ended)));
@@ -131,7 +131,7 @@ public final class CoordinatedWrites {
   public void importRecord(WriteRecord record, long deadlineNanos, Completion<Done> done) {
     WriteAdmission.Request request =
         new WriteAdmission.Request(
-            List.of(record.rows().get(0).key()),
+            List.of(record.rows().getFirst().key()),
             null,
             state.majority(),
             WriteAdmission.Mode.IMPORT,
@@ -157,7 +157,7 @@ public final class CoordinatedWrites {
   /** Runs a transaction on the keys of a request. */
   public <T extends @Nullable Object> void transact(
       WriteAdmission.Request request, Transaction<T> work, Completion<T> done) {
-    transact(request, work.turn(), hasLease -> work, () -> {}, done);
+    transact(request, work.turn(), _ -> work, () -> {}, done);
   }
 
   /** A transaction that depends on whether this node holds the lease of its slots. */
@@ -267,12 +267,12 @@ public final class CoordinatedWrites {
       this.turn = turn;
       this.result = result;
       this.done = done;
-      this.open = unconfirmed.begin(request.keys().get(0), lease);
+      this.open = unconfirmed.begin(request.keys().getFirst(), lease);
     }
 
     @Override
     public void success(RowWrite<T> applied) {
-      Key key = request.keys().get(0);
+      Key key = request.keys().getFirst();
       Entry written = applied.written();
       Completion<T> reply = refusing(applied.refusal(), done);
       if (written == null) {
@@ -315,7 +315,7 @@ public final class CoordinatedWrites {
   /** A completion that replies with a refusal, if there is one, instead of the result. */
   private static <T extends @Nullable Object> Completion<T> refusing(
       @Nullable RefusedException refusal, Completion<T> done) {
-    return refusal == null ? done : Completions.then(done, none -> done.failure(refusal));
+    return refusal == null ? done : Completions.then(done, _ -> done.failure(refusal));
   }
 
   /**
@@ -323,7 +323,7 @@ public final class CoordinatedWrites {
    * changed nothing that clients see, so it may start again.
    */
   private static <T extends @Nullable Object> Completion<T> withoutEffect(Completion<T> done) {
-    return Completions.of(done::success, cause -> done.failure(unconfirmed()));
+    return Completions.of(done::success, _ -> done.failure(unconfirmed()));
   }
 
   private static LeaseEndedException unconfirmed() {
@@ -372,7 +372,7 @@ public final class CoordinatedWrites {
 
       @Override
       public void failure(Throwable cause) {
-        open.forEach((key, each) -> abandon(each, cause));
+        open.forEach((_, each) -> abandon(each, cause));
         done.failure(cause);
       }
     };

@@ -92,7 +92,7 @@ public final class CoordinatorTakeover {
                 false,
                 Completions.<@Nullable Entry>then(
                     merged, mine -> readFirst(request, key, Entry.versionOf(mine), merged))),
-        Completions.then(done, all -> write.run()));
+        Completions.then(done, _ -> write.run()));
   }
 
   /**

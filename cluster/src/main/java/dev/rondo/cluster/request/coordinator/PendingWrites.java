@@ -43,7 +43,7 @@ final class PendingWrites {
   PendingWrite begin(long epoch) {
     Count count = latest;
     if (count.epoch() != epoch) {
-      count = new Count(epoch, byEpoch.computeIfAbsent(epoch, number -> new AtomicInteger()));
+      count = new Count(epoch, byEpoch.computeIfAbsent(epoch, _ -> new AtomicInteger()));
       latest = count;
     }
     return new PendingWrite(count.open());

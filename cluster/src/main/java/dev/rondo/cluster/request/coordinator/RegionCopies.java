@@ -67,8 +67,7 @@ public final class RegionCopies {
             node,
             key,
             deadlineNanos,
-            Completions.of(
-                merged -> majorities.ended(node, true), cause -> majorities.ended(node, false)));
+            Completions.of(_ -> majorities.ended(node, true), _ -> majorities.ended(node, false)));
       }
     }
   }

@@ -141,7 +141,7 @@ public final class Replication {
     Map<Placement, List<KeyedRow>> byPlacement = new LinkedHashMap<>();
     for (KeyedRow row : rows) {
       byPlacement
-          .computeIfAbsent(state.placement(row.key().slot()), first -> new ArrayList<>())
+          .computeIfAbsent(state.placement(row.key().slot()), _ -> new ArrayList<>())
           .add(row);
     }
     return Lists.map(
@@ -233,8 +233,7 @@ public final class Replication {
       exported.add(
           Completions.then(
               done,
-              committed ->
-                  exports.send(write.part().record(), write.request().deadlineNanos(), done)));
+              _ -> exports.send(write.part().record(), write.request().deadlineNanos(), done)));
     }
 
     private void beginGroup(AppliedWrite<?> first) {

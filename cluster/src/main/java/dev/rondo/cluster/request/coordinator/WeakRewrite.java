@@ -58,7 +58,7 @@ public record WeakRewrite(
   @Override
   public Done run(View view) {
     for (IncomingRow row : rows) {
-      view.update(row.key(), (current, nowMillis) -> rewritten(row.delta(), requireOwn(current)));
+      view.update(row.key(), (current, _) -> rewritten(row.delta(), requireOwn(current)));
     }
     return Done.DONE;
   }

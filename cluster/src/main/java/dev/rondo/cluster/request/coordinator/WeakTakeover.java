@@ -61,7 +61,7 @@ final class WeakTakeover {
         request.keys(),
         CoordinatorTakeover.KEYS_AT_ONCE,
         (key, merged) -> bringUpToDate(request, key, level, merged),
-        Completions.then(done, all -> write.run()));
+        Completions.then(done, _ -> write.run()));
   }
 
   /** Whether another node may have coordinated writes a moment ago that this one does not have. */
@@ -138,7 +138,7 @@ final class WeakTakeover {
     boolean[] isFirst = {false};
     merging.compute(
         key,
-        (same, waiting) -> {
+        (_, waiting) -> {
           if (waiting == null) {
             isFirst[0] = true;
             return new ArrayList<>();

@@ -118,7 +118,7 @@ public final class WriteAdmission {
 
     /** Returns the lowest slot of the request. */
     int slot() {
-      return slots == null ? keys.get(0).slot() : slots[0];
+      return slots == null ? keys.getFirst().slot() : slots[0];
     }
 
     /**

@@ -196,7 +196,7 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
         event.accept(progress);
         actions = progress.takeActions();
       } else {
-        actions = group -> singles.forEach(single -> single.on(event));
+        actions = _ -> singles.forEach(single -> single.on(event));
       }
     }
     actions.accept(this);
@@ -303,8 +303,8 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
           }
         },
         Completions.of(
-            all -> on(each -> each.fallbackAnswered(replica, true)),
-            cause -> on(each -> each.fallbackAnswered(replica, false))));
+            _ -> on(each -> each.fallbackAnswered(replica, true)),
+            _ -> on(each -> each.fallbackAnswered(replica, false))));
   }
 
   @Override

@@ -126,7 +126,7 @@ public final class WriteRetries {
             request.keys(),
             request.level(),
             request.deadlineNanos(),
-            Completions.then(done, passed -> admit()));
+            Completions.then(done, _ -> admit()));
       }
     }
 
@@ -154,7 +154,7 @@ public final class WriteRetries {
           request,
           Completions.then(
               this,
-              merged -> {
+              _ -> {
                 hasReadRegions = true;
                 readAndRun(lease);
               }));
@@ -205,7 +205,7 @@ public final class WriteRetries {
       if (cause instanceof LeaseEndedException) {
         retryIn(WriteAdmission.HANDOVER_MILLIS, cause);
       } else if (cause instanceof WriteIntentException blocked) {
-        intents.await(blocked, waitUntilNanos, Completions.then(done, ended -> restart(done)));
+        intents.await(blocked, waitUntilNanos, Completions.then(done, _ -> restart(done)));
       } else {
         local
             .locks(admission.region())

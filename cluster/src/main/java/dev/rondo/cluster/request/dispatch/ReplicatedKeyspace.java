@@ -290,7 +290,7 @@ public final class ReplicatedKeyspace implements Keyspace {
           keys,
           consistency,
           work,
-          Completions.orElseOn(MovedException.class, done, moved -> anywhere.run()));
+          Completions.orElseOn(MovedException.class, done, _ -> anywhere.run()));
     } else {
       anywhere.run();
     }
@@ -302,7 +302,7 @@ public final class ReplicatedKeyspace implements Keyspace {
    * take effect later in another.
    */
   private boolean isOneWrite(List<Key> keys, Level level, Transaction.Kind kind) {
-    int slot = keys.get(0).slot();
+    int slot = keys.getFirst().slot();
     if (kind == Transaction.Kind.BOUND_HERE && otherCoordinator(slot, level) != null) {
       return false;
     }
@@ -316,7 +316,7 @@ public final class ReplicatedKeyspace implements Keyspace {
     NodeId other =
         keys.size() == 1 && !onlyReads
             ? null
-            : otherCoordinator(keys.get(0).slot(), consistency.write());
+            : otherCoordinator(keys.getFirst().slot(), consistency.write());
     WriteAdmission.Request write =
         WriteAdmission.Request.of(keys, consistency.write(), waitPolicy.deadline());
     if (other != null) {
@@ -365,7 +365,7 @@ public final class ReplicatedKeyspace implements Keyspace {
     // the replicas fetch the source of a move from this node's copy
     NodeId other =
         work.kind() == Transaction.Kind.MOVES
-            ? otherCoordinator(keys.get(0).slot(), consistency.write())
+            ? otherCoordinator(keys.getFirst().slot(), consistency.write())
             : null;
     if (other == null) {
       transactions.run(this, distinct(keys), consistency, KeyLocks.Kind.CLONE, work, done);

@@ -80,7 +80,7 @@ final class CommandBatch implements Requests.Outcome {
 
   CommandBatch(
       ClusterState state, Requests requests, Timers timers, NodeId node, List<Command> batch) {
-    Command first = batch.get(0);
+    Command first = batch.getFirst();
     this.state = state;
     this.requests = requests;
     this.timers = timers;

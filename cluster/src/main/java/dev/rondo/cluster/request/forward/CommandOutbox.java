@@ -79,7 +79,7 @@ final class CommandOutbox {
   void add(NodeId to, Command command) {
     Batcher<Command> batcher =
         open.computeIfAbsent(
-            to, node -> new Batcher<>(CommandBatch.LIMITS, Command::mayShareBatchWith));
+            to, _ -> new Batcher<>(CommandBatch.LIMITS, Command::mayShareBatchWith));
     batches += batcher.add(command, 1, command.bytes().length) ? 1 : 0;
     commands++;
     schedule();

@@ -52,7 +52,7 @@ public final class Quorum {
   /** Counts a replica's answer for its own data centre. */
   public boolean answered(NodeId replica, ClusterState state) {
     boolean isAnywhere =
-        parts.size() == 1 && parts.get(0).dataCentre().equals(Requirement.ANYWHERE);
+        parts.size() == 1 && parts.getFirst().dataCentre().equals(Requirement.ANYWHERE);
     return answered(replica, isAnywhere ? Requirement.ANYWHERE : state.dataCentreOf(replica));
   }
 

@@ -145,7 +145,7 @@ public final class CopyCount {
     if (answered > replicasOfLevel.size() - writeCopies) {
       return true;
     }
-    NodeId first = replicasOfLevel.get(0);
+    NodeId first = replicasOfLevel.getFirst();
     return answers.containsKey(first)
         && state.isCaughtUp(first)
         && answered > replicasOfLevel.size() / 2;

@@ -61,14 +61,14 @@ final class LargeRead {
     AllOf.each(
         ahead,
         (node, fetched) -> client.fetchMissed(node, key, deadlineNanos, fetched),
-        Completions.then(done, all -> local.hold(key, Completions.then(done, this::repair))));
+        Completions.then(done, _ -> local.hold(key, Completions.then(done, this::repair))));
   }
 
   @SuppressWarnings("NullAway") // done takes null: the checker ignores type arguments
   private void repair(StoreTransaction.Held held) {
     Completion<Done> answer =
         Completions.of(
-            ready -> {
+            _ -> {
               try (held) {
                 done.success(held.entry());
               }
@@ -80,12 +80,12 @@ final class LargeRead {
     List<NodeId> stale = those(theirs -> !theirs.covers(Entry.versionOf(held.entry())));
     // the reader may need pages from the disk
     Completion<Done> confirmed =
-        Completions.then(answer, allowed -> local.store().execute(() -> Done.DONE, answer));
+        Completions.then(answer, _ -> local.store().execute(() -> Done.DONE, answer));
     AllOf.each(
         stale,
         (node, written) ->
             client.writeOwn(new Destination(node, deadlineNanos), key, ReplicaAck.to(written)),
-        Completions.then(answer, repaired -> check.confirmRepaired(held.entry(), confirmed)));
+        Completions.then(answer, _ -> check.confirmRepaired(held.entry(), confirmed)));
   }
 
   private List<NodeId> those(Predicate<RowVersion> condition) {

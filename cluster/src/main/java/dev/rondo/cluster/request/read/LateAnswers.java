@@ -54,7 +54,7 @@ final class LateAnswers {
           key,
           ReadKind.FULL_OR_OFFER,
           deadlineNanos,
-          Completions.of(fetched -> fetched.ifPresent(entry -> spread(node, entry)), cause -> {}));
+          Completions.of(fetched -> fetched.ifPresent(entry -> spread(node, entry)), _ -> {}));
     }
   }
 
@@ -70,6 +70,6 @@ final class LateAnswers {
   }
 
   private void write(NodeId node, Entry entry) {
-    client.write(new Destination(node, deadlineNanos), key, client.encode(entry), result -> {});
+    client.write(new Destination(node, deadlineNanos), key, client.encode(entry), _ -> {});
   }
 }

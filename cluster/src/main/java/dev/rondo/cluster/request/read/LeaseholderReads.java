@@ -190,7 +190,7 @@ public final class LeaseholderReads {
       intents.await(
           WriteIntentException.at(request.key(), stored.version(), state::decides),
           request.deadlineNanos(),
-          Completions.then(done, ended -> start()));
+          Completions.then(done, _ -> start()));
     }
 
     /**

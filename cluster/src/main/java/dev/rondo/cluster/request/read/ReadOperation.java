@@ -125,7 +125,7 @@ final class ReadOperation implements ReadProgress.Facts, ReadProgress.Actions {
         check::promised,
         Completions.of(
             stored -> on(() -> answered(node, kind, stored.orElse(null))),
-            cause -> on(() -> progress.failed(kind, extraReads.retries()::tryTake))));
+            _ -> on(() -> progress.failed(kind, extraReads.retries()::tryTake))));
   }
 
   private void answered(NodeId node, ReadKind kind, @Nullable Entry stored) {
@@ -149,7 +149,7 @@ final class ReadOperation implements ReadProgress.Facts, ReadProgress.Actions {
                 () -> {},
                 check::promised,
                 Completions.map(fetched, found -> fetched(node, kind, found.orElse(null)))),
-        step(all -> progress.resolve()));
+        step(_ -> progress.resolve()));
   }
 
   private Done fetched(NodeId node, ReadKind kind, @Nullable Entry stored) {
@@ -166,14 +166,14 @@ final class ReadOperation implements ReadProgress.Facts, ReadProgress.Actions {
   @Override
   public void repair(List<NodeId> stale, Entry merged) {
     EncodedEntry encoded = client.encode(merged);
-    Completion<Done> confirmed = step(allowed -> progress.succeed(merged));
+    Completion<Done> confirmed = step(_ -> progress.succeed(merged));
     Loop.forEach(
         stale,
         Math.max(1, stale.size()),
         (node, written) ->
             client.write(
                 new Destination(node, deadlineNanos), key, encoded, ReplicaAck.to(written)),
-        Completions.then(confirmed, all -> check.confirmRepaired(merged, confirmed)));
+        Completions.then(confirmed, _ -> check.confirmRepaired(merged, confirmed)));
   }
 
   @Override

@@ -176,7 +176,7 @@ final class ReadProgress extends StateMachine<ReadProgress.Actions> {
    */
   void askAnother(ReadKind kind, BooleanSupplier budget) {
     if (phase == Phase.ASKING && !spares.isEmpty() && budget.getAsBoolean()) {
-      ask(spares.remove(0), kind);
+      ask(spares.removeFirst(), kind);
     }
   }
 

@@ -196,7 +196,7 @@ public final class Reads {
         List.of(request.key()),
         state.region() == 0 ? request.level() : state.majority(),
         request.deadlineNanos(),
-        Completions.then(done, passed -> read.run()));
+        Completions.then(done, _ -> read.run()));
   }
 
   private void readHere(Request request, Completion<@Nullable Entry> done) {
@@ -358,7 +358,7 @@ public final class Reads {
       ReadOperation operation =
           new ReadOperation(
               client, state, request, requirement, candidates, check, extraReads, this);
-      if (requirement.total() == 1 && candidates.get(0).equals(state.self())) {
+      if (requirement.total() == 1 && candidates.getFirst().equals(state.self())) {
         // another node may be able to read what this one cannot
         local.stored(
             request.key(),
@@ -452,7 +452,7 @@ public final class Reads {
                   attemptLater();
                 }
               },
-              cause -> attemptLater());
+              _ -> attemptLater());
       client.readConfirmed(node, request.key(), kind, request.deadlineNanos(), answer);
     }
 

@@ -198,7 +198,7 @@ final class TermCheck {
         this::askForTerm,
         Completions.then(
             done,
-            all -> {
+            _ -> {
               if (isCertain(version)) {
                 done.success(Done.DONE);
               } else {

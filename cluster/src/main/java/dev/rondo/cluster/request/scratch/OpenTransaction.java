@@ -54,7 +54,7 @@ public interface OpenTransaction extends AutoCloseable {
      * operations may be in flight at once.
      */
     default void awaitPages(Consumer<Completion<Done>> operation) {
-      var unused = await(operation);
+      var _ = await(operation);
     }
 
     /** See {@link Transaction.View#runPart}. */

@@ -197,7 +197,7 @@ final class ScratchKey {
     }
     ElementEdits earlier = contents instanceof Change.Edit own ? own.edits() : new ElementEdits();
     edit.edits()
-        .forEachPut((field, value) -> {
+        .forEachPut((field, _) -> {
           byte[] old = earlier.puts(field) ? null : fields.get(field);
           long end = old == null ? Entry.NO_EXPIRY : HashFields.expireAtMillis(old);
           validUntilMillis = end < nowMillis ? validUntilMillis : Math.min(validUntilMillis, end);

@@ -44,7 +44,7 @@ public final class ScratchMemory implements AutoCloseable {
   /** Releases all reserved memory. */
   @Override
   public void close() {
-    boolean unused = pool.test(-takenBytes);
+    boolean _ = pool.test(-takenBytes);
     usedBytes = 0;
     takenBytes = 0;
   }

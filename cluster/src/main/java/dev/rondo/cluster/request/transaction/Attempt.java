@@ -69,7 +69,7 @@ final class Attempt implements AutoCloseable {
   void holds(NodeId leaseholder, List<Key> keys) {
     synchronized (this) {
       if (!isClosed) {
-        holdings.computeIfAbsent(leaseholder, first -> new HashSet<>()).addAll(keys);
+        holdings.computeIfAbsent(leaseholder, _ -> new HashSet<>()).addAll(keys);
         return;
       }
     }
@@ -102,7 +102,7 @@ final class Attempt implements AutoCloseable {
         leaseholder,
         request,
         client.withFence(fence),
-        LeaseholderReply.required(Completions.map(done, isDone -> released(leaseholder, keys))));
+        LeaseholderReply.required(Completions.map(done, _ -> released(leaseholder, keys))));
   }
 
   /** Sends the write of one key to its leaseholder. */

@@ -45,7 +45,7 @@ final class AttemptTime {
 
   /** Runs a task when the time has come. */
   void whenDue(Runnable task) {
-    whenDue(List.of(), none -> task.run());
+    whenDue(List.of(), _ -> task.run());
   }
 
   /**

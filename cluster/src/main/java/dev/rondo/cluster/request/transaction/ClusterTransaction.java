@@ -100,11 +100,10 @@ final class ClusterTransaction implements OpenTransaction {
     retries.beginReading();
     Completion<Done> read =
         Completions.of(
-            rows -> hasRead(next, done),
+            _ -> hasRead(next, done),
             cause -> retry(ClusterException.beforeEffects(cause), () -> begin(done), done));
     next.inputs.fetch(
-        retries.first(),
-        Completions.then(read, locked -> next.inputs.fetch(retries.known(), read)));
+        retries.first(), Completions.then(read, _ -> next.inputs.fetch(retries.known(), read)));
   }
 
   private void hasRead(Current attempt, Completion<Done> done) {
@@ -194,7 +193,7 @@ final class ClusterTransaction implements OpenTransaction {
     ScratchView view = Objects.requireNonNull(attempt.view);
     Completion<Done> ended =
         Completions.of(
-            succeeded -> {
+            _ -> {
               if (commits && !view.isExclusive()) {
                 view.publish();
               }

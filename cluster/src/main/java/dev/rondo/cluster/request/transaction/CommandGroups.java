@@ -172,7 +172,7 @@ final class CommandGroups {
   // The tasks that the following methods return must run outside the lock.
 
   private synchronized Runnable join(Subject subject, Starter starter, Member<?> member) {
-    Line line = lines.computeIfAbsent(subject, first -> new Line(subject, starter));
+    Line line = lines.computeIfAbsent(subject, _ -> new Line(subject, starter));
     if (line.waiting.isEmpty()) {
       line.dueNanos = timers.deadlineIn(MAX_WAIT_MILLIS);
     }
@@ -203,7 +203,7 @@ final class CommandGroups {
   }
 
   private static void start(List<Member<?>> members, Line line, Runnable ended) {
-    Member<?> leader = members.get(0);
+    Member<?> leader = members.getFirst();
     if (members.size() == 1) {
       leader.runAlone(line.starter, ended);
       return;

@@ -100,10 +100,10 @@ final class Commit {
   void decide(Fence fence, Completion<Done> done) {
     Completion<Done> awaited =
         Completions.of(
-            all -> enter(done), cause -> abort(ClusterException.beforeEffects(cause), done));
+            _ -> enter(done), cause -> abort(ClusterException.beforeEffects(cause), done));
     Completion<Done> valid =
         Completions.then(
-            awaited, all -> fence.await(local.continuingByKeys(entry.keys().size(), awaited)));
+            awaited, _ -> fence.await(local.continuingByKeys(entry.keys().size(), awaited)));
     // Validate only after all intents are set. Otherwise a reader could see a later write of a
     // validated key, and then a changed key that has no intent yet.
     leaseholders.<UsedKey>atEach(
@@ -111,7 +111,7 @@ final class Commit {
         UsedKey::key,
         lockOwner.level(),
         this::setIntents,
-        Completions.then(valid, set -> validate(valid)));
+        Completions.then(valid, _ -> validate(valid)));
   }
 
   /**
@@ -171,8 +171,8 @@ final class Commit {
         intent,
         Completions.of(
             found ->
-                found.ifPresentOrElse(same -> done.success(Done.DONE), () -> abort(unknown, done)),
-            undecided -> done.failure(unknown)));
+                found.ifPresentOrElse(_ -> done.success(Done.DONE), () -> abort(unknown, done)),
+            _ -> done.failure(unknown)));
   }
 
   /**
@@ -205,7 +205,7 @@ final class Commit {
         lockOwner,
         entry.keys(),
         Completions.of(
-            all -> {
+            _ -> {
               resolver.forget(intent);
               done.success(Done.DONE);
             },

@@ -120,7 +120,7 @@ final class Committer {
     fence.await(
         local.continuingByKeys(
             result.spec().keys().size(),
-            Completions.then(beforeEffects(done), isOpen -> write(result, fence, done))));
+            Completions.then(beforeEffects(done), _ -> write(result, fence, done))));
   }
 
   private void write(Result result, Fence fence, Completion<Done> done) {
@@ -131,7 +131,7 @@ final class Committer {
     CommitMode.Spread spread = spreadOf(used);
     if (spread == CommitMode.Spread.ONE_KEY
         && !fence.equals(Fence.NONE)
-        && !state.self().equals(leaseholders.leaseholderOf(used.get(0).key().slot(), level))) {
+        && !state.self().equals(leaseholders.leaseholderOf(used.getFirst().key().slot(), level))) {
       spread = CommitMode.Spread.ONE_KEY_BEYOND_FENCE;
     }
     CommitMode mode = CommitMode.choose(result.spec().needs(state), spread, leases, fitsRecord);
@@ -173,7 +173,7 @@ final class Committer {
           fence,
           Completions.then(
               ended,
-              committed -> {
+              _ -> {
                 counts.commits.increment();
                 result.attempt().client.endTurn();
                 if (!commit.needsMoreThanAMajority() && mayReplyAtCommit(result, used)) {
@@ -225,7 +225,7 @@ final class Committer {
     DirectWrites writes = directWrites(result, level);
     List<UsedKey> changed = Lists.filter(used, UsedKey::isChanged);
     List<UsedKey> onlyRead = Lists.filter(used, key -> !key.isChanged());
-    Key source = spec.work().kind() == Transaction.Kind.MOVES ? spec.keys().get(0) : null;
+    Key source = spec.work().kind() == Transaction.Kind.MOVES ? spec.keys().getFirst() : null;
     // One lock may have expired before a later one was granted. A changed key detects that by its
     // version, and the keys that were only read are validated here.
     result
@@ -236,7 +236,7 @@ final class Committer {
             false,
             Completions.then(
                 beforeEffects(done),
-                valid -> {
+                _ -> {
                   if (spec.kind() == KeyLocks.Kind.CLONE) {
                     // the source of COPY is read from a snapshot, so its writers need not wait
                     onlyRead.forEach(key -> writes.release(key.key()));
@@ -279,7 +279,7 @@ final class Committer {
   }
 
   private CommitMode.Leases leasesOf(Result result, List<UsedKey> used, Level level) {
-    if (!state.isLeased(level, state.replicas(used.get(0).key().slot()))) {
+    if (!state.isLeased(level, state.replicas(used.getFirst().key().slot()))) {
       return CommitMode.Leases.NOT_NEEDED;
     }
     return Lists.all(used, key -> result.inputs().isLeased(key.key()))

@@ -56,7 +56,7 @@ final class DirectWrites {
         used.subList(0, 1),
         UsedKey::key,
         lockOwner.level(),
-        (leaseholder, first, ended) ->
+        (leaseholder, _, ended) ->
             attempt.finish(leaseholder, UsedKey.keysOf(used), write, fence, ended),
         Completions.of(
             done::success,
@@ -98,8 +98,7 @@ final class DirectWrites {
         KeyGroups.KEYS_AT_ONCE,
         (used, one) -> write(used, view, !last.isEmpty(), one),
         Completions.then(
-            all,
-            first -> Loop.forEach(last, 1, (used, one) -> write(used, view, false, one), all)));
+            all, _ -> Loop.forEach(last, 1, (used, one) -> write(used, view, false, one), all)));
   }
 
   /** Releases the lock on a key that was only read, so that its writers can continue. */
@@ -111,7 +110,7 @@ final class DirectWrites {
 
   private void write(UsedKey used, ScratchView view, boolean isTarget, Completion<Done> done) {
     Key key = used.key();
-    if (!(used.effects().get(used.effects().size() - 1) instanceof Change.Adopt adopt)) {
+    if (!(used.effects().getLast() instanceof Change.Adopt adopt)) {
       LeaseholderRequest write = new LeaseholderRequest.Write(lockOwner, used, isTarget);
       send(key, write, deadlines.of(0, 0), done);
       return;
@@ -126,7 +125,7 @@ final class DirectWrites {
         copy,
         adopt.source(),
         lockOwner.level(),
-        Completions.then(done, delivered -> send(key, confirm, deadlines.of(0, 0), done)));
+        Completions.then(done, _ -> send(key, confirm, deadlines.of(0, 0), done)));
   }
 
   private void send(Key key, LeaseholderRequest write, long deadlineNanos, Completion<Done> done) {

@@ -167,7 +167,7 @@ final class Holdings {
 
   /** The holding of an attempt, which lasts until these keys are released. */
   Holding open(LockOwner lockOwner, List<Key> keys) {
-    Holding holding = holdings.computeIfAbsent(Id.of(lockOwner), id -> new Holding(lockOwner));
+    Holding holding = holdings.computeIfAbsent(Id.of(lockOwner), _ -> new Holding(lockOwner));
     synchronized (holding) {
       holding.keys.addAll(keys);
     }

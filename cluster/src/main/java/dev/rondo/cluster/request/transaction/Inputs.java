@@ -142,7 +142,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   private void fetch(List<Key> keys, boolean needsElements, Completion<Done> done) {
     if (keys.isEmpty()) {
       done.success(Done.DONE);
-    } else if (keys.size() == 1 && mayUseOwnCopy(keys.get(0).slot())) {
+    } else if (keys.size() == 1 && mayUseOwnCopy(keys.getFirst().slot())) {
       fetchOwn(keys, done);
     } else {
       fetchFromLeaseholders(keys, needsElements, done);
@@ -164,7 +164,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   private void fetchOwn(List<Key> one, Completion<Done> done) {
     Completion<Rows> found = Completions.attempt(done, own -> add(one, own));
     local.stored(
-        one.get(0),
+        one.getFirst(),
         true,
         Completions.<@Nullable Entry>then(
             done,
@@ -334,7 +334,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
     Held row = take(key, needsElements);
     while (row == null) {
       List<Key> wanted = toFetch(key);
-      var unused = host.await(stopping(done -> fetch(wanted, needsElements, done)));
+      var _ = host.await(stopping(done -> fetch(wanted, needsElements, done)));
       row = take(key, needsElements);
     }
     return row;
@@ -426,7 +426,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
             attempt.finish(leaseholder, released, request, ended);
           } else {
             Hedge<LeaseholderReply> first =
-                new Hedge<>(LeaseholderReply.required(ended), late -> {}, here);
+                new Hedge<>(LeaseholderReply.required(ended), _ -> {}, here);
             leaseholders.askToRead(leaseholder, request, some.size(), first::askOther, first);
           }
         },

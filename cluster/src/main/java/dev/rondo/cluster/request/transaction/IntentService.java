@@ -83,8 +83,8 @@ final class IntentService {
         (group, groupDone) -> set(asked, group, earlier, groupDone),
         Completions.orElseOn(
             ConflictException.class,
-            Completions.map(done, all -> LeaseholderReply.DONE),
-            conflict -> done.success(LeaseholderReply.CONFLICT)));
+            Completions.map(done, _ -> LeaseholderReply.DONE),
+            _ -> done.success(LeaseholderReply.CONFLICT)));
   }
 
   private void set(
@@ -126,7 +126,7 @@ final class IntentService {
 
   private void setIntent(Key key, @Nullable WriteIntent intent, Transaction.View view) {
     Change.Effect effect = new Change.SetIntent(intent, local.lastFlush(key.database()));
-    view.update(key, (current, nowMillis) -> new Change<>(true, effect, Change.PUBLISHED));
+    view.update(key, (_, _) -> new Change<>(true, effect, Change.PUBLISHED));
   }
 
   /**
@@ -174,7 +174,7 @@ final class IntentService {
         requestOf(asked.lockOwner(), group, asked.keys().size())
             .in(WriteAdmission.Mode.LEASED_PROMPTLY),
         null,
-        hasLease -> new CommitStep(asked.nowMillis(), client.origin(), work),
+        _ -> new CommitStep(asked.nowMillis(), client.origin(), work),
         wake,
         Completions.after(wake, done));
   }

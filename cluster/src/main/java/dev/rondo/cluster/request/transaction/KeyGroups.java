@@ -41,7 +41,7 @@ final class KeyGroups {
   static <I, G> Map<G, List<I>> grouped(List<I> items, Function<I, G> group) {
     Map<G, List<I>> groups = new LinkedHashMap<>();
     items.forEach(
-        item -> groups.computeIfAbsent(group.apply(item), first -> new ArrayList<>(2)).add(item));
+        item -> groups.computeIfAbsent(group.apply(item), _ -> new ArrayList<>(2)).add(item));
     return groups;
   }
 }

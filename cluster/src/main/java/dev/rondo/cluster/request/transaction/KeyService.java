@@ -73,7 +73,7 @@ final class KeyService {
           read.lockOwner(),
           read.keys(),
           read.lockMode(),
-          Completions.then(done, all -> new Reading(read).start(done)));
+          Completions.then(done, _ -> new Reading(read).start(done)));
     }
   }
 
@@ -87,8 +87,7 @@ final class KeyService {
         lock,
         keys.subList(0, alone),
         lockMode == LockMode.FURTHER,
-        Completions.then(
-            done, first -> acquire(lock, keys.subList(alone, keys.size()), true, done)));
+        Completions.then(done, _ -> acquire(lock, keys.subList(alone, keys.size()), true, done)));
   }
 
   private void acquire(
@@ -169,7 +168,7 @@ final class KeyService {
           KeyGroups.KEYS_AT_ONCE,
           step,
           Completions.of(
-              all -> done.success(result(groups.size() == 1 && rest.size() == keys.size())),
+              _ -> done.success(result(groups.size() == 1 && rest.size() == keys.size())),
               cause -> {
                 discard();
                 done.failure(cause);
@@ -283,7 +282,7 @@ final class KeyService {
     if (rows.isHeavy()) {
       local.store().execute(reply, closing);
     } else {
-      Completions.<Done, LeaseholderReply>attempt(closing, now -> reply.get()).success(Done.DONE);
+      Completions.<Done, LeaseholderReply>attempt(closing, _ -> reply.get()).success(Done.DONE);
     }
   }
 
@@ -326,13 +325,13 @@ final class KeyService {
             ConflictException.class,
             Completions.map(
                 done,
-                all -> {
+                _ -> {
                   holdings.release(
                       asked.lockOwner(),
                       asked.releases() ? UsedKey.keysOf(asked.keys()) : List.of());
                   return LeaseholderReply.DONE;
                 }),
-            conflict -> done.success(LeaseholderReply.CONFLICT)));
+            _ -> done.success(LeaseholderReply.CONFLICT)));
   }
 
   void writeAll(
@@ -355,7 +354,7 @@ final class KeyService {
         write.keys(),
         WriteAdmission.Mode.SLOPPY,
         client,
-        hasLease -> hasLease && write.lacksLease() ? view -> LeaseholderReply.CONFLICT : work,
+        hasLease -> hasLease && write.lacksLease() ? _ -> LeaseholderReply.CONFLICT : work,
         done);
   }
 

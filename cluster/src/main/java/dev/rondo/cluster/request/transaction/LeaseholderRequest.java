@@ -242,18 +242,18 @@ sealed interface LeaseholderRequest {
   /** Waits until the effects are applied of all transactions that the receiver has answered. */
   record AwaitEffects(LockOwner lockOwner) implements LeaseholderRequest {
     static final Kind<AwaitEffects, Reader> KIND =
-        new Kind<>(15, (m, out) -> {}, in -> new AwaitEffects(in.lockOwner));
+        new Kind<>(15, (_, _) -> {}, in -> new AwaitEffects(in.lockOwner));
   }
 
   /** Renews the holdings of an attempt that is still running. */
   record Renew(LockOwner lockOwner) implements LeaseholderRequest {
     static final Kind<Renew, Reader> KIND =
-        new Kind<>(4, (m, out) -> {}, in -> new Renew(in.lockOwner));
+        new Kind<>(4, (_, _) -> {}, in -> new Renew(in.lockOwner));
   }
 
   /** Releases the holdings of an attempt that has ended. */
   record Release(LockOwner lockOwner) implements LeaseholderRequest {
     static final Kind<Release, Reader> KIND =
-        new Kind<>(5, (m, out) -> {}, in -> new Release(in.lockOwner));
+        new Kind<>(5, (_, _) -> {}, in -> new Release(in.lockOwner));
   }
 }

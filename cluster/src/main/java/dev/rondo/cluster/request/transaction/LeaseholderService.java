@@ -33,22 +33,22 @@ final class LeaseholderService {
     this.handlers =
         new Handlers<LeaseholderRequest, TransactionClient, Completion<LeaseholderReply>>(
                 LeaseholderRequest.class)
-            .on(LeaseholderRequest.Read.class, (client, m, done) -> readForOther(m, done))
-            .on(LeaseholderRequest.Pages.class, (client, m, done) -> keys.pages(m, done))
-            .on(LeaseholderRequest.Validate.class, (client, m, done) -> keys.validate(m, done))
+            .on(LeaseholderRequest.Read.class, (_, m, done) -> readForOther(m, done))
+            .on(LeaseholderRequest.Pages.class, (_, m, done) -> keys.pages(m, done))
+            .on(LeaseholderRequest.Validate.class, (_, m, done) -> keys.validate(m, done))
             .on(
                 LeaseholderRequest.WriteAll.class,
                 (client, m, done) -> keys.writeAll(m, client, done))
-            .on(LeaseholderRequest.Write.class, (client, m, done) -> keys.write(m, done))
-            .on(LeaseholderRequest.SetIntents.class, (client, m, done) -> intents.set(m, done))
+            .on(LeaseholderRequest.Write.class, (_, m, done) -> keys.write(m, done))
+            .on(LeaseholderRequest.SetIntents.class, (_, m, done) -> intents.set(m, done))
             .on(
                 LeaseholderRequest.EndIntents.class,
                 (client, m, done) -> intents.end(m, client, done))
-            .on(LeaseholderRequest.Enter.class, (client, m, done) -> tables.enter(m, done))
-            .on(LeaseholderRequest.Decide.class, (client, m, done) -> tables.decide(m, done))
+            .on(LeaseholderRequest.Enter.class, (_, m, done) -> tables.enter(m, done))
+            .on(LeaseholderRequest.Decide.class, (_, m, done) -> tables.decide(m, done))
             .on(
                 LeaseholderRequest.AwaitEffects.class,
-                (client, m, done) -> effects.await(() -> done.success(LeaseholderReply.DONE)))
+                (_, _, done) -> effects.await(() -> done.success(LeaseholderReply.DONE)))
             .on(LeaseholderRequest.Forget.class, notice(m -> tables.forget(m.intent())))
             .on(LeaseholderRequest.Renew.class, notice(m -> holdings.find(m.lockOwner())))
             .on(LeaseholderRequest.Release.class, notice(m -> holdings.close(m.lockOwner())))
@@ -57,7 +57,7 @@ final class LeaseholderService {
 
   private static <T> Handlers.Handler<T, TransactionClient, Completion<LeaseholderReply>> notice(
       Consumer<T> listener) {
-    return (client, request, done) -> {
+    return (_, request, done) -> {
       listener.accept(request);
       done.success(LeaseholderReply.DONE);
     };

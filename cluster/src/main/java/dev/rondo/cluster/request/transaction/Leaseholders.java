@@ -112,7 +112,7 @@ final class Leaseholders {
       List<I> items, Function<I, Key> key, Level level, Step<I> step, Completion<Done> done) {
     NodeId only =
         KeyGroups.haveOneSlot(items, key)
-            ? leaseholderOf(key.apply(items.get(0)).slot(), level)
+            ? leaseholderOf(key.apply(items.getFirst()).slot(), level)
             : null;
     if (only != null) {
       step.send(only, items, done);

@@ -75,7 +75,7 @@ final class OpenAttempts {
    * attempt goes to the leaseholder of the command's first key.
    */
   @Nullable RetryGuard otherAttempt(Transaction<?> work, List<Key> keys) {
-    int slot = keys.isEmpty() ? 0 : keys.get(0).slot();
+    int slot = keys.isEmpty() ? 0 : keys.getFirst().slot();
     long heldSince = leases.held(slot) == null ? Long.MAX_VALUE : leases.term(slot);
     return local.writes().toCheck(work.retryGuard(), heldSince);
   }

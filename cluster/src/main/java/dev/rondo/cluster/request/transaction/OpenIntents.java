@@ -81,7 +81,7 @@ final class OpenIntents {
     synchronized (this) {
       isUntended = open.add(place);
       awaited
-          .computeIfAbsent(place, first -> new ArrayList<>(1))
+          .computeIfAbsent(place, _ -> new ArrayList<>(1))
           .add(new Waiter(blocked, deadlineNanos, done));
     }
     if (isUntended) {
@@ -105,8 +105,7 @@ final class OpenIntents {
    */
   private void abandoned(Key key, WriteIntent intent) {
     Runnable wake = () -> ended(key, intent);
-    resolver.resolve(
-        key, intent, Completions.of(gone -> wake.run(), cause -> deadlines.afterPause(wake)));
+    resolver.resolve(key, intent, Completions.of(_ -> wake.run(), _ -> deadlines.afterPause(wake)));
   }
 
   /**

@@ -126,7 +126,7 @@ final class Resolver implements OpenIntents.Resolving {
   @Override
   public void resolveAll(WriteIntent intent, List<Key> keys) {
     Completion<Done> logged =
-        Completions.of(all -> {}, cause -> LOG.debug("write intents stay", cause));
+        Completions.of(_ -> {}, cause -> LOG.debug("write intents stay", cause));
     Queue<UsedKey> open = new ConcurrentLinkedQueue<>();
     Loop.forEach(
         keys,
@@ -143,7 +143,7 @@ final class Resolver implements OpenIntents.Resolving {
                       }
                       next.success(Done.DONE);
                     })),
-        Completions.then(logged, all -> endAll(intent, List.copyOf(open), logged)));
+        Completions.then(logged, _ -> endAll(intent, List.copyOf(open), logged)));
   }
 
   private void endAll(WriteIntent intent, List<UsedKey> open, Completion<Done> done) {
@@ -191,7 +191,7 @@ final class Resolver implements OpenIntents.Resolving {
   void decide(WriteIntent intent, Completion<Optional<TransactionRecord>> done) {
     synchronized (this) {
       List<Completion<Optional<TransactionRecord>>> waiting =
-          deciding.computeIfAbsent(intent, first -> new ArrayList<>(1));
+          deciding.computeIfAbsent(intent, _ -> new ArrayList<>(1));
       waiting.add(done);
       if (waiting.size() > 1) {
         return;
@@ -239,7 +239,7 @@ final class Resolver implements OpenIntents.Resolving {
         ended -> endIntents(intent, entry, ended),
         deadlines.of(entry.keys().size(), 0),
         Completions.of(
-            all -> {
+            _ -> {
               forget(intent);
               done.success(Done.DONE);
             },

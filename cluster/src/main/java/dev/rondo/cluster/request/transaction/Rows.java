@@ -116,7 +116,7 @@ record Rows(List<Held> rows, boolean isLeased, boolean isSnapshot, long ageNanos
       ByteCursor row = in.skipBytes();
       ByteCursor pages = in.skipBytes();
       LongFunction<PageSource> source =
-          collection -> {
+          _ -> {
             PageImport tree = imports.apply(key);
             tree.add(pages.getBytes(pages.remaining()));
             return tree;

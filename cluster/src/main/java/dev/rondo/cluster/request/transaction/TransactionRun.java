@@ -59,7 +59,7 @@ final class TransactionRun<T extends @Nullable Object> implements OpenTransactio
   }
 
   void start() {
-    open.begin(Completions.then(done, read -> runSoon()));
+    open.begin(Completions.then(done, _ -> runSoon()));
   }
 
   private void runSoon() {
@@ -81,9 +81,9 @@ final class TransactionRun<T extends @Nullable Object> implements OpenTransactio
     if (missing.isEmpty()) {
       end.run();
     } else {
-      var unused =
+      var _ =
           CompletableFuture.allOf(missing.toArray(CompletableFuture<?>[]::new))
-              .whenComplete((none, cause) -> runSoon());
+              .whenComplete((_, _) -> runSoon());
     }
   }
 
@@ -101,7 +101,7 @@ final class TransactionRun<T extends @Nullable Object> implements OpenTransactio
 
   @Override
   public void awaitPages(Consumer<Completion<Done>> operation) {
-    var unused = await(operation, missing.size() + 1 < MAX_PAGE_REQUESTS);
+    var _ = await(operation, missing.size() + 1 < MAX_PAGE_REQUESTS);
   }
 
   @Override

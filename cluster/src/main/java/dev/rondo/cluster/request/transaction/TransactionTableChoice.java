@@ -55,7 +55,7 @@ final class TransactionTableChoice {
         }
       }
     }
-    return intentKeys.get(0).key().slot();
+    return intentKeys.getFirst().key().slot();
   }
 
   private synchronized int sharedWith(int slot, Level level) {

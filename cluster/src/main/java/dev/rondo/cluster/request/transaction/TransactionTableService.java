@@ -88,7 +88,7 @@ final class TransactionTableService {
   }
 
   private synchronized boolean beginsBatch(Target target, Entering commit) {
-    List<Entering> batch = batches.computeIfAbsent(target, first -> new ArrayList<>());
+    List<Entering> batch = batches.computeIfAbsent(target, _ -> new ArrayList<>());
     batch.add(commit);
     return batch.size() == 1;
   }
@@ -157,7 +157,7 @@ final class TransactionTableService {
     if (finished.isEmpty()) {
       dueNanos = timers.deadlineIn(FORGET_MILLIS);
     }
-    finished.computeIfAbsent(TransactionTable.keyOf(intent), key -> new ArrayList<>(1)).add(intent);
+    finished.computeIfAbsent(TransactionTable.keyOf(intent), _ -> new ArrayList<>(1)).add(intent);
   }
 
   private synchronized List<WriteIntent> takeFinished(Key key) {
@@ -186,7 +186,7 @@ final class TransactionTableService {
             return LeaseholderReply.DONE;
           },
           Completions.of(
-              removed -> {},
+              _ -> {},
               cause -> LOG.debug("finished transactions stay in a transaction table", cause)));
     }
   }
@@ -201,7 +201,7 @@ final class TransactionTableService {
     coordinated.update(
         new WriteAdmission.Request(
             List.of(key), null, level, WriteAdmission.Mode.LEASED_HIDDEN, deadlines.of(0, bytes)),
-        (current, nowMillis) -> {
+        (current, _) -> {
           ElementEdits edits = new ElementEdits();
           return Change.edit(
               work.apply(new TransactionTable(current), edits), DataType.HASH, edits);

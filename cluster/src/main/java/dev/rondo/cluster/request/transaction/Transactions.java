@@ -280,7 +280,7 @@ public final class Transactions implements OpenTransaction.Factory {
       reads.readAsLeaseholder(
           new Reads.Request(key, false, state.majority(), deadlines.of(0, 0)),
           Completions.<@Nullable Entry>of(
-              ended -> {}, cause -> LOG.debug("a write intent stays", cause)));
+              _ -> {}, cause -> LOG.debug("a write intent stays", cause)));
     }
   }
 

@@ -34,16 +34,12 @@ class KeyLocksTest {
   private Completion<Boolean> logging(String name) {
     return Completions.of(
         isGranted -> log.add(name + (isGranted ? " has it" : " gives way")),
-        cause -> log.add(name + " fails"));
+        _ -> log.add(name + " fails"));
   }
 
   /** A write as the replica runs it. */
   private void write(String name, Key key, KeyLocks.@Nullable KeyLock own) {
-    write(
-        name,
-        key,
-        own,
-        Completions.of(written -> log.add(name), cause -> log.add(name + " fails")));
+    write(name, key, own, Completions.of(_ -> log.add(name), _ -> log.add(name + " fails")));
   }
 
   private void write(
@@ -82,7 +78,7 @@ class KeyLocksTest {
     first.close();
     assertThat(log).isEmpty();
     if (ends) {
-      atDisk.get(0).success(true);
+      atDisk.getFirst().success(true);
     } else {
       LongStream.range(0, 10).forEach(now -> locks.tick(now, 0));
     }
@@ -149,7 +145,7 @@ class KeyLocksTest {
 
   @Test
   void locksFailWhenOneOwnerKeepsTheKeyForAWholeTurn() {
-    queue().get(0).close();
+    queue().getFirst().close();
     locks.tick(90, 0);
     locks.tick(189, 0);
     assertThat(log).hasSize(2);
@@ -165,7 +161,7 @@ class KeyLocksTest {
       large.add(List.of(new Key(1, new byte[] {(byte) i, (byte) (i >> 8)})));
     }
     List<Throwable> refusals = new ArrayList<>();
-    write("write", KEY, null, Completions.of(written -> log.add("write"), refusals::add));
+    write("write", KEY, null, Completions.of(_ -> log.add("write"), refusals::add));
     command().acquire(KEY, false, IN_TURN, logging("lock"));
 
     locks.tick(DEADLINE - 41, 40);

@@ -59,12 +59,12 @@ class ClockPruningTest {
               Deletions.KEEP_TOMBSTONE,
               pruning,
               () -> false,
-              database -> false,
+              _ -> false,
               new GenerationRules());
     }
 
     void change(Change<Boolean> change, long now) {
-      Entry written = Updates.weak(versioning, (e, n) -> change, now).apply(held).entry();
+      Entry written = Updates.weak(versioning, (_, _) -> change, now).apply(held).entry();
       held = written == null ? held : written;
     }
 
@@ -146,7 +146,7 @@ class ClockPruningTest {
 
     /** What clients see: the contents without their versions. */
     String shown() {
-      Entry entry = copies.get(0).held;
+      Entry entry = copies.getFirst().held;
       if (entry == null || entry.isTombstone()) {
         return "nothing";
       }
@@ -196,7 +196,7 @@ class ClockPruningTest {
             .isTrue();
         assertThat(same(a.merge(b).merge(b), a.merge(b))).as("idempotent, seed %s", seed).isTrue();
       }
-      Entry first = history.copies.get(0).held;
+      Entry first = history.copies.getFirst().held;
       for (Copy copy : history.copies) {
         assertThat(first != null && copy.held != null && same(first, copy.held))
             .as("replicas are equal, seed %s", seed)

@@ -90,7 +90,7 @@ class DeltaMergeTest {
     Update<Boolean> update =
         Update.ofFields(
             List.of(bytes(field)),
-            (current, now) ->
+            (_, _) ->
                 Change.edit(
                     true,
                     DataType.HASH,
@@ -114,10 +114,10 @@ class DeltaMergeTest {
   }
 
   private static void createSession(Replica coordinator, Replica other) {
-    var unusedData = set(coordinator, "data", "x".repeat(2000));
-    var unusedUser = set(coordinator, "user", "ada");
-    var unusedSeen = set(coordinator, "seen", "0");
-    var unusedMerged =
+    var _ = set(coordinator, "data", "x".repeat(2000));
+    var _ = set(coordinator, "user", "ada");
+    var _ = set(coordinator, "seen", "0");
+    var _ =
         DeltaMergeTest.<Boolean>await(done -> other.merges().merge(KEY, read(coordinator), done));
   }
 
@@ -142,7 +142,7 @@ class DeltaMergeTest {
     Replica coordinator = open("a");
     Replica other = open("b");
     createSession(coordinator, other);
-    var unused = set(other, "seen", "here");
+    var _ = set(other, "seen", "here");
     Entry own = read(other);
 
     merge(other, set(coordinator, "seen", "there"));

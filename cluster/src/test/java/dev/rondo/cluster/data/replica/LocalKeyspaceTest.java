@@ -38,7 +38,7 @@ final class LocalKeyspaceTest {
 
   private static Store holdingReads(Store store, List<Completion<?>> reads) {
     InvocationHandler handler =
-        (proxy, method, arguments) ->
+        (_, method, arguments) ->
             method.getName().equals("read")
                 ? reads.add((Completion<?>) arguments[2])
                 : method.invoke(store, arguments);

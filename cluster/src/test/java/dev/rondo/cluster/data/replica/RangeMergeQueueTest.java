@@ -24,21 +24,21 @@ class RangeMergeQueueTest {
         new RangeMergeQueue.Line(new Key(0, new byte[] {(byte) key}), isFar),
         true,
         started::add,
-        Completions.of(changed -> {}, failures::add));
+        Completions.of(_ -> {}, failures::add));
   }
 
   @Test
   void runsAFewKeysAtATime() {
     IntStream.range(0, 10).forEach(this::run);
     assertThat(started).hasSize(RangeMergeQueue.MAX_RUNNING);
-    started.get(0).failure(new IllegalStateException());
+    started.getFirst().failure(new IllegalStateException());
     assertThat(started).hasSize(RangeMergeQueue.MAX_RUNNING + 1);
   }
 
   @Test
   void mergeWithinTheDataCentreDoesNotWaitForThoseFromAnother() {
     IntStream.range(0, 10).forEach(key -> run(key, true));
-    IntStream.range(0, RangeMergeQueue.MAX_WAITING_PER_KEY).forEach(i -> run(0, true));
+    IntStream.range(0, RangeMergeQueue.MAX_WAITING_PER_KEY).forEach(_ -> run(0, true));
     started.clear();
 
     run(0, false);
@@ -49,7 +49,7 @@ class RangeMergeQueueTest {
 
   @Test
   void limitsWhatWaitsForOneKeyAndLetsOthersPass() {
-    IntStream.range(0, RangeMergeQueue.MAX_WAITING_PER_KEY + 2).forEach(i -> run(1));
+    IntStream.range(0, RangeMergeQueue.MAX_WAITING_PER_KEY + 2).forEach(_ -> run(1));
     assertThat(started).hasSize(1);
     assertThat(failures).hasSize(1);
     run(2);

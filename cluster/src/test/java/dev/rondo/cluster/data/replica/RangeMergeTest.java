@@ -82,8 +82,7 @@ class RangeMergeTest {
     VersionedUpdate<Boolean> push =
         Updates.weak(
             versioning,
-            (current, now) ->
-                Change.edit(true, DataType.LIST, new ElementEdits().add(Scores.encode(256))),
+            (_, _) -> Change.edit(true, DataType.LIST, new ElementEdits().add(Scores.encode(256))),
             0);
 
     assertThat(push.apply(full).entry()).isNotNull();

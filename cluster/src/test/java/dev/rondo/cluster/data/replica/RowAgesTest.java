@@ -15,7 +15,7 @@ final class RowAgesTest {
 
   private long nowNanos = -500;
   private long offsetNanos;
-  private final RowAges ages = new RowAges(() -> nowNanos, now -> offsetNanos);
+  private final RowAges ages = new RowAges(() -> nowNanos, _ -> offsetNanos);
 
   @Test
   void youngestRowCounts() {

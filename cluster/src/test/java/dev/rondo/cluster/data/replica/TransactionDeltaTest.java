@@ -38,9 +38,7 @@ class TransactionDeltaTest {
               for (int i = from; i < to; i++) {
                 byte[] member = ByteBuffer.allocate(Integer.BYTES).putInt(i).array();
                 view.update(
-                    KEY,
-                    (current, now) ->
-                        Change.edit(true, DataType.SET, new ElementEdits().add(member)));
+                    KEY, (_, _) -> Change.edit(true, DataType.SET, new ElementEdits().add(member)));
               }
               return true;
             },

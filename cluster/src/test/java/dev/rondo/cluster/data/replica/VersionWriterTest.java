@@ -40,7 +40,7 @@ final class VersionWriterTest {
         .writes()
         .apply(
             KEY,
-            (current, now) -> Change.edit(true, DataType.SET, edits),
+            (_, _) -> Change.edit(true, DataType.SET, edits),
             WritePermit.WITHOUT_LEASE,
             Completions.of(done::complete, done::completeExceptionally));
     return done.get(60, TimeUnit.SECONDS);

@@ -45,7 +45,7 @@ class VersionedUpdateTest {
   }
 
   private Outcome<String> applyAt(long nowMillis, @Nullable Entry stored, Change<String> change) {
-    return Updates.weak(versioning, (current, now) -> change, nowMillis).apply(stored);
+    return Updates.weak(versioning, (_, _) -> change, nowMillis).apply(stored);
   }
 
   private Entry put(@Nullable Entry stored, Change<String> change) {
@@ -205,11 +205,11 @@ class VersionedUpdateTest {
   private Entry leased(@Nullable Entry stored, Change<String> change) {
     Versioning leaseholder = versioning.as(LeaseActors.ofCluster(1));
     return Objects.requireNonNull(
-        Updates.weak(leaseholder, (current, now) -> change, NOW).apply(stored).entry());
+        Updates.weak(leaseholder, (_, _) -> change, NOW).apply(stored).entry());
   }
 
   private Outcome<String> repeated(Entry stored, long since, Change<String> change) {
-    return repeated(stored, since, (current, now) -> change);
+    return repeated(stored, since, (_, _) -> change);
   }
 
   private Outcome<String> repeated(Entry stored, long since, Update<String> update) {
@@ -242,7 +242,7 @@ class VersionedUpdateTest {
     Entry first = put(put(null, sadd("a")), Change.expire("ok", NOW - 1000 + 9000));
 
     assertThat(
-            repeated(first, sent, (current, now) -> Change.expire("ok", now + 9000))
+            repeated(first, sent, (_, now) -> Change.expire("ok", now + 9000))
                 .entry()
                 .expireAtMillis())
         .isEqualTo(first.expireAtMillis());
@@ -263,7 +263,7 @@ class VersionedUpdateTest {
 
   @Test
   void unreadableRowIsOverwrittenOnlyIfItIsTheOnlyCopy() {
-    Update<Boolean> set = Update.ofExistence((current, now) -> Change.putString(true, bytes("v")));
+    Update<Boolean> set = Update.ofExistence((_, _) -> Change.putString(true, bytes("v")));
     Entry unreadable = StoredRow.UNREADABLE.entry();
     VersionedUpdate<Boolean> alone =
         new VersionedUpdate<>(
@@ -283,7 +283,7 @@ class VersionedUpdateTest {
                     false)
                 .needsVersion())
         .isTrue();
-    Update<Boolean> append = (current, now) -> Change.putString(true, bytes("v"));
+    Update<Boolean> append = (_, _) -> Change.putString(true, bytes("v"));
     assertThat(
             new VersionedUpdate<>(
                     new NewEntries(Updates.KEY, versioning, WritePermit.WITHOUT_LEASE, NOW),

@@ -49,7 +49,7 @@ public final class Versions {
       long actor,
       ClockPruning pruning,
       long nowMillis) {
-    return write(row, (current, now) -> change, actor, 0, pruning, new GenerationRules(), nowMillis)
+    return write(row, (_, _) -> change, actor, 0, pruning, new GenerationRules(), nowMillis)
         .written();
   }
 
@@ -69,13 +69,7 @@ public final class Versions {
     HybridClock clock = new HybridClock(InstantSource.fixed(Instant.ofEpochMilli(nowMillis)));
     Versioning versioning =
         new Versioning(
-            actor,
-            clock,
-            Deletions.KEEP_TOMBSTONE,
-            pruning,
-            () -> false,
-            database -> false,
-            generations);
+            actor, clock, Deletions.KEEP_TOMBSTONE, pruning, () -> false, _ -> false, generations);
     WritePermit permit =
         LeaseActors.isLease(actor)
             ? new Lease(HybridClock.ofMillis(termMillis))

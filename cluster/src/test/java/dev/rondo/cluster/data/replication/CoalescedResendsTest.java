@@ -26,8 +26,7 @@ class CoalescedResendsTest {
             transfers::add,
             ReplicaAck.to(
                 Completions.of(
-                    written -> ended.add(millis + " written"),
-                    cause -> ended.add(millis + " failed"))));
+                    _ -> ended.add(millis + " written"), _ -> ended.add(millis + " failed"))));
       }
       transfers.get(0).accept(ReplicaAck.OK);
       peers.pass(250);

@@ -45,7 +45,7 @@ class EarlyRecordsTest {
     peers = new TestPeers(LIMITS);
     peers.replicas = List.of(TestPeers.SELF);
     service = peers.writeService(SlotLeases.NONE);
-    write(1, EntryCodec.encode(StoredRow.of(versions.get(0))));
+    write(1, EntryCodec.encode(StoredRow.of(versions.getFirst())));
   }
 
   @AfterEach

@@ -66,7 +66,7 @@ class RangeServiceTest {
         .update(
             KEY,
             Consistency.ONE,
-            Update.ofVersion((current, now) -> change),
+            Update.ofVersion((_, _) -> change),
             Completions.of(done::complete, done::completeExceptionally));
     done.join();
   }
@@ -83,7 +83,7 @@ class RangeServiceTest {
     long snapshot = ask(1, 0, NOTHING).snapshot();
     write(Change.delete(true));
     assertThat(ask(1, snapshot, new byte[] {9}).status()).isEqualTo(Status.FAILED);
-    assertThat(ElementRange.decode(ask(1, snapshot, ALL).contents()).get(0).elements())
+    assertThat(ElementRange.decode(ask(1, snapshot, ALL).contents()).getFirst().elements())
         .returns(600, ElementRun::size);
   }
 

@@ -76,7 +76,7 @@ final class ReplicaClientTest {
   /** The replica has granted another node's lease between the old and the new one. */
   private void answerWrites() {
     while (!peers.sent.isEmpty()) {
-      TestPeers.Sent sent = peers.sent.remove(0);
+      TestPeers.Sent sent = peers.sent.removeFirst();
       boolean isOld = ((WriteMessages.Write) sent.message()).lease() == OLD_LEASE;
       peers.answerWrite(sent, isOld ? Status.SUPERSEDED : Status.OK);
     }
@@ -89,7 +89,7 @@ final class ReplicaClientTest {
     peers.replica.recent().add(KEY, recent, 1 << 20);
     writeOwn(OLD_LEASE);
 
-    peers.answerRead(peers.sent.remove(0), TestPeers.written(TestPeers.SELF.actor(), 6, "w"));
+    peers.answerRead(peers.sent.removeFirst(), TestPeers.written(TestPeers.SELF.actor(), 6, "w"));
     answerWrites();
 
     assertThat(results).containsExactly(OLD_LEASE + " SUPERSEDED");
@@ -132,7 +132,8 @@ final class ReplicaClientTest {
         KEY,
         peers.timers.deadlineIn(1000),
         Completions.of(fetched::complete, fetched::completeExceptionally));
-    ReadMessages.ReadChanges question = (ReadMessages.ReadChanges) peers.sent.remove(0).message();
+    ReadMessages.ReadChanges question =
+        (ReadMessages.ReadChanges) peers.sent.removeFirst().message();
     peers.requests.replied(REPLICA, new ReadMessages.ReadReply(question.id(), Status.OK, missing));
     assertThat(fetched.join()).isEqualTo(Done.DONE);
   }

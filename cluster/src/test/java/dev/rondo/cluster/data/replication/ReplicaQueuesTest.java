@@ -113,7 +113,7 @@ final class ReplicaQueuesTest {
   void hiddenRecordsWaitForTheNextVisibleOneAtAnyLoad() {
     pass(1000);
     pass(PERIOD_MILLIS);
-    var unused = queues.whileAnswering(C, 1, reply -> {});
+    var _ = queues.whileAnswering(C, 1, _ -> {});
 
     assertThat(send(hidden(write("intent", B, C)))).containsExactly("B [intent]");
     assertThat(send(write("effect", B, C))).containsExactly("C [intent, effect]", "B [effect]");
@@ -155,7 +155,7 @@ final class ReplicaQueuesTest {
 
   @Test
   void nodeWithTheClientsGetsItsRecordsAtOnce() {
-    ReplyTo replyTo = queues.whileAnswering(C, 2, reply -> {});
+    ReplyTo replyTo = queues.whileAnswering(C, 2, _ -> {});
     ForwardBatchReply one =
         new ForwardBatchReply(1, List.of(new ForwardReply(0, Status.OK, new byte[0])));
     replyTo.send(one);

@@ -22,7 +22,7 @@ final class UnconfirmedKeysTest {
 
   private SlotLeases leases() {
     InvocationHandler handler =
-        (proxy, method, arguments) -> {
+        (_, method, _) -> {
           calls.add(method.getName());
           return END_OF_TERMS;
         };

@@ -45,7 +45,7 @@ class WriteRecordTest {
   @Test
   void truncatedRowsAreRefused() {
     byte[] bytes = ROWS.encode();
-    int betweenRows = 1 + 9 + (int) ROWS.rows().get(0).size();
+    int betweenRows = 1 + 9 + (int) ROWS.rows().getFirst().size();
     for (int length = 0; length < bytes.length; length++) {
       byte[] cut = Arrays.copyOf(bytes, length);
       if (length != betweenRows && length != 1 + 9) {

@@ -40,7 +40,7 @@ final class WriteServiceTest {
   private WriteService service;
 
   /** Whether the lease of a slot was granted to another node. */
-  private IntPredicate isSuperseded = slot -> false;
+  private IntPredicate isSuperseded = _ -> false;
 
   private @Nullable NodeId leaseholder;
 
@@ -49,7 +49,7 @@ final class WriteServiceTest {
     peers = new TestPeers(InFlightLimits.DEFAULT);
     peers.replicas = List.of(SENDER, TestPeers.SELF);
     InvocationHandler leases =
-        (proxy, method, arguments) ->
+        (_, method, arguments) ->
             switch (method.getName()) {
               case "isSuperseded" -> isSuperseded.test((Integer) arguments[0]);
               case "leaseholder" -> leaseholder;
@@ -91,7 +91,8 @@ final class WriteServiceTest {
 
   private void assertReply(Status... statuses) {
     assertThat(replies).hasSize(1);
-    assertThat(ReplicaClient.statusesIn(replies.remove(0), statuses.length)).isEqualTo(statuses);
+    assertThat(ReplicaClient.statusesIn(replies.removeFirst(), statuses.length))
+        .isEqualTo(statuses);
   }
 
   /** The latest write that this node has of a key; 0 for none. */
@@ -140,7 +141,7 @@ final class WriteServiceTest {
   @Test
   void leaseIsCheckedAgainWhenTheRowIsVisible() {
     AtomicInteger checks = new AtomicInteger();
-    isSuperseded = slot -> checks.incrementAndGet() > 1;
+    isSuperseded = _ -> checks.incrementAndGet() > 1;
 
     receive(item(row("a", 1)));
 

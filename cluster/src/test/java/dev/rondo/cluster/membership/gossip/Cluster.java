@@ -44,7 +44,7 @@ final class Cluster {
     }
 
     void start() {
-      node.start(self -> {
+      node.start(_ -> {
         membership = membership();
         membership.addListener(this::count);
         membership.start();
@@ -169,7 +169,7 @@ final class Cluster {
   boolean agree() {
     List<Peer> running = running();
     return running.stream()
-        .allMatch(peer -> describe(peer.view()).equals(describe(running.get(0).view())));
+        .allMatch(peer -> describe(peer.view()).equals(describe(running.getFirst().view())));
   }
 
   private static String describe(MembershipView view) {

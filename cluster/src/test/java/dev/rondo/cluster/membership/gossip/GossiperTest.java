@@ -33,7 +33,7 @@ final class GossiperTest {
   }
 
   private void recordArrival(long atMillis, Report... reports) {
-    var unused =
+    var _ =
         gossiper.receive(
             new NodeId(2), new Delta(List.of(reports)), nanos(atMillis), SimSharedState.NONE);
   }
@@ -62,7 +62,7 @@ final class GossiperTest {
           0, i < witnesses ? report(2 + i, 1, new Suspicion(SUSPECT, 1)) : report(2 + i, 1));
     }
     if (itself) {
-      var unused = gossiper.disconnected(SUSPECT, 0);
+      var _ = gossiper.disconnected(SUSPECT, 0);
     }
     assertThat(gossiper.view().status(SUSPECT)).isEqualTo(expected);
   }
@@ -88,7 +88,7 @@ final class GossiperTest {
     recordArrival(
         0, report(2, 1, new Suspicion(SUSPECT, 1)), report(3, 1, new Suspicion(SUSPECT, 1)));
     assertThat(gossiper.view().status(SUSPECT)).isEqualTo(Status.DOWN);
-    var unused = gossiper.disconnected(new NodeId(3), 0);
+    var _ = gossiper.disconnected(new NodeId(3), 0);
     assertThat(gossiper.view().status(SUSPECT)).isEqualTo(Status.LIVE);
   }
 
@@ -192,7 +192,7 @@ final class GossiperTest {
     GossipPacket digest =
         new GossipPacket.Digest(now.member().busAddress(), false, true, 0, 0, rows);
 
-    var unused = gossiper.receive(new NodeId(2), digest, 0, SimSharedState.NONE);
+    var _ = gossiper.receive(new NodeId(2), digest, 0, SimSharedState.NONE);
 
     assertThat(gossiper.refuses(new NodeId(2))).isEqualTo(isRefused);
   }
@@ -205,6 +205,6 @@ final class GossiperTest {
   }
 
   private void tick(long atMillis) {
-    var unused = gossiper.tick(nanos(atMillis), SimSharedState.NONE);
+    var _ = gossiper.tick(nanos(atMillis), SimSharedState.NONE);
   }
 }

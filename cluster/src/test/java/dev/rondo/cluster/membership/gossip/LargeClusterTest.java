@@ -24,7 +24,7 @@ final class LargeClusterTest {
   /** A cluster, and the bytes of its longest packet so far. */
   private static Cluster watched(Simulation simulation, int size, AtomicInteger longest) {
     Cluster cluster = Cluster.of(simulation, size);
-    cluster.network.addTap((from, to, connectionClass, message) -> {
+    cluster.network.addTap((_, _, _, message) -> {
       byte[] packet = ((Message.Gossip) message).packet();
       longest.accumulateAndGet(packet.length, Math::max);
     });

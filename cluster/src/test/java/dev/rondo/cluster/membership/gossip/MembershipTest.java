@@ -92,7 +92,7 @@ final class MembershipTest {
     List<MembershipView> chain = new ArrayList<>(List.of(observer.view()));
     List<Status> seen = new ArrayList<>();
     observer.membership.addListener((before, after) -> {
-      assertThat(before).isSameAs(chain.get(chain.size() - 1));
+      assertThat(before).isSameAs(chain.getLast());
       assertThat(before.sameAs(after)).isFalse();
       chain.add(after);
       seen.add(after.status(SECOND));
@@ -102,7 +102,7 @@ final class MembershipTest {
     cluster.peer(1).node.vanish();
     simulation.runFor(Duration.ofSeconds(4));
     assertThat(seen).contains(Status.DOWN).doesNotContain(Status.LIVE);
-    assertThat(observer.view()).isSameAs(chain.get(chain.size() - 1));
+    assertThat(observer.view()).isSameAs(chain.getLast());
   }
 
   @Test
@@ -110,13 +110,13 @@ final class MembershipTest {
     Cluster cluster = Cluster.of(new Simulation(1), 1).formed();
     Membership membership = cluster.peer(0).membership;
     List<MemberState> seen = new ArrayList<>();
-    membership.addListener((before, after) -> {
+    membership.addListener((_, after) -> {
       if (after.self().state() == MemberState.LEAVING) {
         membership.setState(MemberState.LEFT);
       }
       throw new IllegalStateException("as a test of what becomes of the other listeners");
     });
-    membership.addListener((before, after) -> seen.add(after.self().state()));
+    membership.addListener((_, after) -> seen.add(after.self().state()));
     membership.setState(MemberState.LEAVING);
     assertThat(seen).containsExactly(MemberState.LEAVING, MemberState.LEFT);
   }

@@ -113,7 +113,7 @@ final class PacketCodecTest {
   void delta() {
     List<Suspicion> suspicions = List.of(new Suspicion(new NodeId(0xB2), 9));
     assertThat(hex(new Delta(List.of(Report.of(MEMBER, suspicions))))).isEqualTo(DELTA_HEX);
-    Report read = ((Delta) PacketCodec.decode(bytes(DELTA_HEX))).reports().get(0);
+    Report read = ((Delta) PacketCodec.decode(bytes(DELTA_HEX))).reports().getFirst();
     assertThat(read.member()).isEqualTo(MEMBER);
     assertThat(read.suspicions()).isEqualTo(suspicions);
     assertThat(read.version()).isEqualTo(Report.of(MEMBER, suspicions).version());
@@ -125,7 +125,7 @@ final class PacketCodecTest {
     String start = DELTA_HEX.replace("0029" + "04", "0030" + "04") + "0000" + "0000" + "02";
     Report report = Report.of(slow, List.of(new Suspicion(new NodeId(0xB2), 9)));
     assertThat(hex(new Delta(List.of(report)))).isEqualTo(start + "0207");
-    assertThat(((Delta) PacketCodec.decode(bytes(start + "0207"))).reports().get(0).member())
+    assertThat(((Delta) PacketCodec.decode(bytes(start + "0207"))).reports().getFirst().member())
         .isEqualTo(slow);
     assertRefused(bytes(start + "0407"));
     assertRefused(bytes(start + "0221"));
@@ -137,7 +137,7 @@ final class PacketCodecTest {
     String shorter =
         DELTA_HEX.substring(0, DELTA_HEX.length() - 2).replace("0029" + "04", "0028" + "04");
     GossipPacket read = PacketCodec.decode(bytes(shorter));
-    assertThat(((Delta) read).reports().get(0).member().protocolVersion()).isZero();
+    assertThat(((Delta) read).reports().getFirst().member().protocolVersion()).isZero();
     assertThat(hex(read)).isEqualTo(shorter);
   }
 
@@ -180,7 +180,7 @@ final class PacketCodecTest {
     Member member = withTlsPort(6380);
     List<Suspicion> suspicions = List.of(new Suspicion(new NodeId(0xB2), 9));
     assertThat(hex(new Delta(List.of(Report.of(member, suspicions))))).isEqualTo(longer);
-    assertThat(((Delta) PacketCodec.decode(bytes(longer))).reports().get(0).member())
+    assertThat(((Delta) PacketCodec.decode(bytes(longer))).reports().getFirst().member())
         .isEqualTo(member);
   }
 
@@ -190,7 +190,7 @@ final class PacketCodecTest {
     Member member = MEMBER.withSentinelPort(26_379);
     List<Suspicion> suspicions = List.of(new Suspicion(new NodeId(0xB2), 9));
     assertThat(hex(new Delta(List.of(Report.of(member, suspicions))))).isEqualTo(longer);
-    assertThat(((Delta) PacketCodec.decode(bytes(longer))).reports().get(0).member())
+    assertThat(((Delta) PacketCodec.decode(bytes(longer))).reports().getFirst().member())
         .isEqualTo(member);
   }
 
@@ -200,7 +200,7 @@ final class PacketCodecTest {
     Member member = MEMBER.withFull(true);
     List<Suspicion> suspicions = List.of(new Suspicion(new NodeId(0xB2), 9));
     assertThat(hex(new Delta(List.of(Report.of(member, suspicions))))).isEqualTo(longer);
-    assertThat(((Delta) PacketCodec.decode(bytes(longer))).reports().get(0).member())
+    assertThat(((Delta) PacketCodec.decode(bytes(longer))).reports().getFirst().member())
         .isEqualTo(member);
   }
 
@@ -214,7 +214,7 @@ final class PacketCodecTest {
         .forEach((member, packet) -> {
           Report report = Report.of(member, List.of(new Suspicion(new NodeId(0xB2), 9)));
           assertThat(hex(new Delta(List.of(report)))).isEqualTo(packet);
-          assertThat(((Delta) PacketCodec.decode(bytes(packet))).reports().get(0).member())
+          assertThat(((Delta) PacketCodec.decode(bytes(packet))).reports().getFirst().member())
               .isEqualTo(member);
         });
   }
@@ -241,7 +241,7 @@ final class PacketCodecTest {
             + "0c"
             + "0000"
             + "0000000000000009";
-    Report read = ((Delta) PacketCodec.decode(bytes(hex))).reports().get(0);
+    Report read = ((Delta) PacketCodec.decode(bytes(hex))).reports().getFirst();
 
     assertThat(read.member()).isEqualTo(MEMBER.with(new Affiliation(new NodeId(9), true)));
     assertThat(hex(new Delta(List.of(Report.of(read.member(), read.suspicions()))))).isEqualTo(hex);
@@ -251,7 +251,7 @@ final class PacketCodecTest {
   void unknownContentsAreForwarded() {
     String longer = DELTA_HEX.replace("0029" + "04", "002f" + "04") + "00000000" + "b0ef";
     GossipPacket read = PacketCodec.decode(bytes(longer));
-    assertThat(((Delta) read).reports().get(0).member()).isEqualTo(MEMBER);
+    assertThat(((Delta) read).reports().getFirst().member()).isEqualTo(MEMBER);
     assertThat(hex(read)).isEqualTo(longer);
   }
 
@@ -325,7 +325,7 @@ final class PacketCodecTest {
       try {
         // what is read can be written again
         assertThat(PacketCodec.encode(PacketCodec.decode(packet))).isNotEmpty();
-      } catch (MalformedMessageException e) {
+      } catch (MalformedMessageException _) {
         refused++;
       }
     }

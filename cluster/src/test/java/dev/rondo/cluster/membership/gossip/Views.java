@@ -13,7 +13,7 @@ public final class Views {
     List<Member> members =
         IntStream.rangeClosed(1, size).mapToObj(id -> Members.member(id, 1, 0)).toList();
     return new MembershipView(
-        members.get(0).id(),
+        members.getFirst().id(),
         members,
         Collections.nCopies(size, MembershipView.Status.LIVE),
         List.of());

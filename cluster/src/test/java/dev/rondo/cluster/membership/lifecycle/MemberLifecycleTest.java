@@ -102,7 +102,7 @@ class MemberLifecycleTest {
     Topology switching = leaving.advance(OTHER).advance(OTHER);
     rings.propose(Topology.of(BOTH));
     rings.propose(switching);
-    rings.addListener((before, after) -> tick(1));
+    rings.addListener((_, _) -> tick(1));
     rings.propose(switching.advance(OTHER));
     assertThat(state()).isEqualTo(MemberState.UP);
     life.leave(2, 10);

@@ -130,9 +130,9 @@ final class BusTest {
   @Test
   void replyThatNeedsNoCommitPassesAPendingOne() {
     TestNode one = start(node(1));
-    TestNode two = start(node(2).committer(listener -> Store.Commit.PENDING));
+    TestNode two = start(node(2).committer(_ -> Store.Commit.PENDING));
     two.handler =
-        (self, from, message, replyTo) -> {
+        (_, _, message, replyTo) -> {
           long id = ((ForwardBatch) message).id();
           replyTo.send(
               new ForwardBatchReply(id, List.of(new ForwardReply(0, Status.OK, NOTHING)), id == 1));
@@ -156,7 +156,7 @@ final class BusTest {
     AtomicInteger moves = new AtomicInteger();
     AtomicReference<Thread> serving = new AtomicReference<>();
     two.handler =
-        (self, from, message, replyTo) -> {
+        (_, _, message, replyTo) -> {
           long id = ((ForwardBatch) message).id();
           arrived.add(id);
           if (!Thread.currentThread().equals(serving.getAndSet(Thread.currentThread()))) {
@@ -329,7 +329,7 @@ final class BusTest {
   private static void keepBusyUntil(CountDownLatch idle) {
     try {
       idle.await();
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
@@ -369,9 +369,9 @@ final class BusTest {
     TestNode one = start(node(1));
     TestNode two = start(node(2));
     two.handler =
-        (self, from, message, replyTo) -> {
+        (_, _, message, replyTo) -> {
           ForwardBatch forward = (ForwardBatch) message;
-          var unused =
+          var _ =
               CompletableFuture.runAsync(
                   () -> replyTo.send(new ForwardReply(forward.id(), Status.OK, NOTHING)));
         };
@@ -388,7 +388,7 @@ final class BusTest {
     TestNode two = start(node(2));
     CompletableFuture<Boolean> checked = new CompletableFuture<>();
     two.handler =
-        (self, from, message, replyTo) -> {
+        (_, _, _, replyTo) -> {
           assertThatThrownBy(() -> replyTo.send(new ForwardReply(8, Status.OK, NOTHING)))
               .isInstanceOf(IllegalStateException.class);
           ForwardReply reply = new ForwardReply(7, Status.OK, NOTHING);
@@ -518,7 +518,7 @@ final class BusTest {
     TestNode two = start(node(2));
     connect(one, two, ConnectionClass.DATA);
     AtomicBoolean arrived = new AtomicBoolean();
-    two.handler = (self, from, message, replyTo) -> arrived.set(true);
+    two.handler = (_, _, _, _) -> arrived.set(true);
     one.transport.send(two.address, ConnectionClass.DATA, forward(Long.MAX_VALUE, NOTHING));
     await().untilTrue(arrived);
     one.transport.reset(two.address);

@@ -23,7 +23,7 @@ final class CommitGateTest {
   private final Queue<Runnable> endOfIteration = new ArrayDeque<>();
   private final Deque<CommitListener> pending = new ArrayDeque<>();
   private final List<String> events = new ArrayList<>();
-  private StoreCommitter committer = listener -> Commit.DONE;
+  private StoreCommitter committer = _ -> Commit.DONE;
   private final CommitGate gate = new CommitGate(this::commit, loop::add, endOfIteration::add, 100);
 
   private Commit commit(CommitListener listener) {
@@ -142,7 +142,7 @@ final class CommitGateTest {
     endIteration();
     gate.enter(new Answer("a2"));
     endIteration();
-    committer = listener -> Commit.DONE;
+    committer = _ -> Commit.DONE;
     gate.enter(new Answer("a3"));
     endIteration();
     CommitListener first = pending.remove();
@@ -176,7 +176,7 @@ final class CommitGateTest {
     gate.enter(new Answer("a1"));
     endIteration();
     committer =
-        listener -> {
+        _ -> {
           throw broken;
         };
     gate.enter(new Answer("b2"));

@@ -49,7 +49,7 @@ final class FrameReaderTest {
     for (String lengths :
         List.of(
             "00000032 00000033", "ffffffff 00000000", "00000000 80000000", "7fffffff 7fffffff")) {
-      FrameReader fresh = new FrameReader(100, (head, tail) -> frames.add("?"));
+      FrameReader fresh = new FrameReader(100, (_, _) -> frames.add("?"));
       assertThatThrownBy(() -> fresh.read(bytes(lengths)))
           .isInstanceOf(TooLongFrameException.class);
     }

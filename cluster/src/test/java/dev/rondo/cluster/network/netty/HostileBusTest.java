@@ -335,10 +335,10 @@ final class HostileBusTest {
     TestNode one = start(node(1).limits(limits(1 << 20, 5_000)));
     AtomicInteger handled = new AtomicInteger();
     one.handler =
-        (self, from, message, replyTo) -> {
+        (_, _, message, replyTo) -> {
           handled.incrementAndGet();
           ForwardBatch forward = (ForwardBatch) message;
-          replyTo.send(new ForwardReply(forward.id(), Status.OK, forward.commands().get(0)));
+          replyTo.send(new ForwardReply(forward.id(), Status.OK, forward.commands().getFirst()));
         };
     int requests = 2_000;
     byte[] command = new byte[64 << 10];
@@ -399,7 +399,7 @@ final class HostileBusTest {
   void requestThatWasOpenWhenACommitFailedGetsNoReply() {
     AtomicBoolean hasFailed = new AtomicBoolean();
     StoreCommitter failingOnce =
-        listener -> {
+        _ -> {
           if (hasFailed.getAndSet(true)) {
             return Commit.DONE;
           }
@@ -408,7 +408,7 @@ final class HostileBusTest {
     TestNode one = start(node(1).stoppedClock());
     TestNode two = start(node(2).committer(failingOnce));
     two.handler =
-        (self, from, message, replyTo) ->
+        (self, _, _, replyTo) ->
             self.gates.atEnd(
                 new Iterations.Departure() {
                   @Override
@@ -432,7 +432,7 @@ final class HostileBusTest {
     TestNode two =
         start(
             node(2)
-                .committer(listener -> {
+                .committer(_ -> {
                   throw StoreException.io("broken", new IOException("disk"));
                 }));
     one.transport.send(two.address, ConnectionClass.DATA, forward(1, NOTHING));

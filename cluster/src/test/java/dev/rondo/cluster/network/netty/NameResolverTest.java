@@ -15,7 +15,7 @@ class NameResolverTest {
   private static final NodeAddress NAME = new NodeAddress("nodes.test", 7);
 
   private volatile List<String> records = List.of();
-  private final NameResolver resolver = new NameResolver(host -> lookUp());
+  private final NameResolver resolver = new NameResolver(_ -> lookUp());
 
   private InetAddress[] lookUp() throws UnknownHostException {
     if (records.isEmpty()) {
@@ -34,7 +34,7 @@ class NameResolverTest {
   private List<String> machinesAfter(String... addresses) {
     records = List.of(addresses);
     CompletableFuture<Boolean> resolved = new CompletableFuture<>();
-    resolver.resolve(NAME, found -> resolved.complete(true));
+    resolver.resolve(NAME, _ -> resolved.complete(true));
     resolved.join();
     return resolver.machinesOf(NAME).stream().map(NodeAddress::host).toList();
   }

@@ -131,7 +131,7 @@ final class RawPeer implements AutoCloseable {
       return in.readAllBytes();
     } catch (SocketTimeoutException e) {
       throw new AssertionError("the connection was not closed", e);
-    } catch (IOException e) {
+    } catch (IOException _) {
       return null;
     }
   }

@@ -41,7 +41,7 @@ final class TestNode implements AutoCloseable, Inbox {
     private String clusterName = "test";
     private String secret = "";
     private BusLimits limits = LIMITS;
-    private StoreCommitter committer = listener -> Store.Commit.DONE;
+    private StoreCommitter committer = _ -> Store.Commit.DONE;
     private boolean epoll = Epoll.isAvailable();
     private int port;
     private LongSupplier nanoClock = System::nanoTime;
@@ -152,7 +152,7 @@ final class TestNode implements AutoCloseable, Inbox {
 
   private static void echo(TestNode self, NodeId from, Message message, ReplyTo replyTo) {
     if (message instanceof ForwardBatch forward) {
-      replyTo.send(new ForwardReply(forward.id(), Status.OK, forward.commands().get(0)));
+      replyTo.send(new ForwardReply(forward.id(), Status.OK, forward.commands().getFirst()));
     } else if (message instanceof Request request) {
       throw new IllegalStateException("not expected: " + request);
     } else {

@@ -120,7 +120,7 @@ class RequestsTest {
         ConnectionClass.GOSSIP,
         timers.deadlineIn(100),
         ClockMessages.Clock::new,
-        new ReplyCallback<>(Message.Reply.class, reply -> {}, () -> {}));
+        new ReplyCallback<>(Message.Reply.class, _ -> {}, () -> {}));
 
     assertThat(needsTicks).isFalse();
     assertThat(needsAnotherTick()).isFalse();

@@ -10,16 +10,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RetryBudgetTest {
   private static long taken(RetryBudget budget, int tries) {
-    return IntStream.range(0, tries).filter(i -> budget.tryTake()).count();
+    return IntStream.range(0, tries).filter(_ -> budget.tryTake()).count();
   }
 
   @Test
   void allowsShareOfOrdinaryRequests() {
     RetryBudget budget = new RetryBudget(5, 10);
     assertThat(taken(budget, 100)).isEqualTo(10);
-    IntStream.range(0, 100).forEach(i -> budget.earn());
+    IntStream.range(0, 100).forEach(_ -> budget.earn());
     assertThat(taken(budget, 100)).isEqualTo(5);
-    IntStream.range(0, 100_000).forEach(i -> budget.earn());
+    IntStream.range(0, 100_000).forEach(_ -> budget.earn());
     assertThat(taken(budget, 100)).isEqualTo(10);
   }
 
@@ -61,9 +61,9 @@ class RetryBudgetTest {
   @Test
   void estimateIsBounded() {
     ResponseTimes times = new ResponseTimes();
-    IntStream.range(0, 5000).forEach(i -> times.add(1));
+    IntStream.range(0, 5000).forEach(_ -> times.add(1));
     assertThat(times.slowNanos()).isEqualTo(ResponseTimes.MIN_NANOS);
-    IntStream.range(0, 100).forEach(i -> times.add(Long.MAX_VALUE));
+    IntStream.range(0, 100).forEach(_ -> times.add(Long.MAX_VALUE));
     assertThat(times.slowNanos()).isEqualTo(ResponseTimes.MAX_NANOS);
   }
 }

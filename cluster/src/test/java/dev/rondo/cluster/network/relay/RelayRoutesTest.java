@@ -50,7 +50,7 @@ final class RelayRoutesTest implements Transport {
         ConnectionClass.DATA,
         Long.MAX_VALUE,
         ClockMessages.Clock::new,
-        new ReplyCallback<>(Message.Reply.class, reply -> {}, () -> failed.add(name)));
+        new ReplyCallback<>(Message.Reply.class, _ -> {}, () -> failed.add(name)));
   }
 
   /** Answers the probes that go through the third node. */

@@ -11,22 +11,22 @@ final class HandlersTest {
   private sealed interface Example {}
 
   private record One() implements Example {
-    static final Kind<One, FieldReader> KIND = new Kind<>(1, (m, out) -> {}, in -> new One());
+    static final Kind<One, FieldReader> KIND = new Kind<>(1, (_, _) -> {}, _ -> new One());
   }
 
   private record Two() implements Example {
-    static final Kind<Two, FieldReader> KIND = new Kind<>(1, (m, out) -> {}, in -> new Two());
+    static final Kind<Two, FieldReader> KIND = new Kind<>(1, (_, _) -> {}, _ -> new Two());
   }
 
   private record Undeclared() {}
 
   private final Handlers<Example, String, List<String>> handlers =
       new Handlers<Example, String, List<String>>(Example.class)
-          .on(One.class, (from, one, replies) -> replies.add("one of " + from));
+          .on(One.class, (from, _, replies) -> replies.add("one of " + from));
 
   @Test
   void anInterfaceTakesTheMessagesThatAreLeft() {
-    handlers.on(Example.class, (from, other, replies) -> replies.add("other")).complete();
+    handlers.on(Example.class, (_, _, replies) -> replies.add("other")).complete();
     List<String> replies = new ArrayList<>();
     handlers.handle("a", new One(), replies);
     handlers.handle("b", new Two(), replies);
@@ -36,7 +36,7 @@ final class HandlersTest {
   @Test
   void aMissingOrSecondHandlerIsAnError() {
     assertThatThrownBy(handlers::complete).hasMessageMatching("no handler for .*Two]");
-    assertThatThrownBy(() -> handlers.on(One.class, (from, one, replies) -> {}))
+    assertThatThrownBy(() -> handlers.on(One.class, (_, _, _) -> {}))
         .hasMessageContaining("two handlers");
   }
 

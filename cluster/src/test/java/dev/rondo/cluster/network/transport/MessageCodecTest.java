@@ -292,7 +292,7 @@ final class MessageCodecTest {
       byte[] tail = random.nextBoolean() ? Frames.tailOf(frame) : bytes(random, 4);
       try {
         read(head, tail);
-      } catch (IllegalArgumentException e) {
+      } catch (IllegalArgumentException _) {
         refused++;
       }
     }

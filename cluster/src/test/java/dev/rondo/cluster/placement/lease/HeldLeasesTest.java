@@ -26,7 +26,7 @@ final class HeldLeasesTest {
     for (int slot : slots) {
       set.set(slot);
     }
-    held.granted(by, round(round), set, slot -> List.of(SELF, B, C));
+    held.granted(by, round(round), set, _ -> List.of(SELF, B, C));
   }
 
   private @Nullable Long number(int slot) {

@@ -13,7 +13,7 @@ final class LeaseStatesTest {
   private static final NodeId SELF = new NodeId(1);
   private static final NodeId OTHER = new NodeId(2);
 
-  private final LeaseStates states = new LeaseStates(slot -> List.of(SELF, OTHER, new NodeId(3)));
+  private final LeaseStates states = new LeaseStates(_ -> List.of(SELF, OTHER, new NodeId(3)));
 
   private static BitSet slotsBelow(int end) {
     BitSet slots = new BitSet();

@@ -71,19 +71,19 @@ class SlotFetchTest {
   private String answer(Status status) {
     List<TestPeers.Sent> sent = await().until(peers::takeSent, some -> !some.isEmpty());
     assertThat(sent).hasSize(1);
-    NodeId asked = sent.get(0).to();
-    if (sent.get(0).message() instanceof RingMessages.FetchBodies bodies) {
+    NodeId asked = sent.getFirst().to();
+    if (sent.getFirst().message() instanceof RingMessages.FetchBodies bodies) {
       peers.requests.replied(
           asked,
           new RingMessages.FetchBodiesReply(bodies.id(), status, ScanChunk.END, 1, 0, new byte[0]));
       return asked.actor() + " BODIES";
     }
-    if (sent.get(0).message() instanceof RepairMessages.Hashes roots) {
+    if (sent.getFirst().message() instanceof RepairMessages.Hashes roots) {
       byte[] empty = new byte[RUN.slots() * Long.BYTES];
       peers.requests.replied(asked, new RepairMessages.HashesReply(roots.id(), status, empty));
       return asked.actor() + " ROOTS";
     }
-    Message.Request request = (Message.Request) sent.get(0).message();
+    Message.Request request = (Message.Request) sent.getFirst().message();
     peers.requests.replied(
         asked, new RingMessages.FetchRowsReply(request.id(), status, ScanChunk.END, new byte[0]));
     return asked.actor()

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 /** What happens to the rows of a node whose join is cancelled. */
 class SlotReceiverTest {
   private static final Key KEY = TestPeers.key("k");
-  private static final NodeId OTHER = TestPeers.REPLICAS.get(0);
+  private static final NodeId OTHER = TestPeers.REPLICAS.getFirst();
   private static final TokenAllocator ALLOCATOR = new TokenAllocator(OTHER);
   private static final Topology WITHOUT =
       Topology.of(
@@ -54,7 +54,7 @@ class SlotReceiverTest {
   void open() {
     peers = new TestPeers(InFlightLimits.DEFAULT);
     Scheduler scheduler =
-        (delayMillis, task) -> {
+        (_, _) -> {
           throw new AssertionError("nothing is tried again", null);
         };
     receiver =
@@ -83,7 +83,7 @@ class SlotReceiverTest {
             peers.replica,
             peers.requests,
             peers.timers,
-            (target, key, row) -> false,
+            (_, _, _) -> false,
             receiver::writtenEarly,
             SlotLeases.NONE);
     receiver.follow(null, WITHOUT);

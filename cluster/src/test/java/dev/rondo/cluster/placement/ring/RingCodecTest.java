@@ -140,7 +140,7 @@ class RingCodecTest {
       try {
         Ring ring = RingCodec.decode(changed);
         assertThat(RingCodec.decode(RingCodec.encode(ring))).isEqualTo(ring);
-      } catch (IllegalArgumentException e) {
+      } catch (IllegalArgumentException _) {
         refused++;
       }
     }

@@ -94,7 +94,7 @@ class RingTest {
     Ring ring = ring(1, 'A', nodes, pattern, replicas);
     assertThat(letters(ring.preferenceList(slot))).isEqualTo(list);
     assertThat(letters(() -> ring.walk(slot))).isEqualTo(walk);
-    assertThat(ring.primary(slot)).isEqualTo(ring.preferenceList(slot).get(0));
+    assertThat(ring.primary(slot)).isEqualTo(ring.preferenceList(slot).getFirst());
   }
 
   @Test

@@ -104,12 +104,12 @@ final class Rings {
     Map<NodeId, RingNode> nodes = new HashMap<>();
     for (RingNode node : ring.nodes()) {
       nodes.put(node.id(), node);
-      centres.computeIfAbsent(node.dataCentre(), name -> new HashSet<>()).add(node.id());
+      centres.computeIfAbsent(node.dataCentre(), _ -> new HashSet<>()).add(node.id());
     }
     for (int slot = 0; slot < Slots.COUNT; slot += everySoManySlots) {
       List<NodeId> list = ring.preferenceList(slot);
       assertThat(list).doesNotHaveDuplicates();
-      assertThat(list.get(0)).isEqualTo(ring.primary(slot));
+      assertThat(list.getFirst()).isEqualTo(ring.primary(slot));
       List<NodeId> clockwise = clockwise(ring, slot);
       assertThat(list).isSortedAccordingTo((a, b) -> clockwise.indexOf(a) - clockwise.indexOf(b));
       Set<NodeId> expected = new HashSet<>();

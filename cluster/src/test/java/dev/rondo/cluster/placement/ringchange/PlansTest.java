@@ -31,7 +31,7 @@ final class PlansTest {
   private final Store store =
       TestPeers.proxy(
           Store.class,
-          (proxy, method, arguments) ->
+          (_, _, arguments) ->
               tasks.add(() ->
                   ((Completion<Ring>) arguments[1])
                       .success(((Supplier<Ring>) arguments[0]).get())));
@@ -54,7 +54,7 @@ final class PlansTest {
     assertThat(rings.topology().plan()).isNull();
     assertThat(tasks).hasSize(1);
 
-    tasks.remove(0).run();
+    tasks.removeFirst().run();
 
     assertThat(rings.topology().plan().other().contains(FRESH.id())).isTrue();
   }
@@ -62,11 +62,11 @@ final class PlansTest {
   @Test
   void ringOfAnOutdatedTopologyIsComputedAgain() {
     rings.propose(rings.topology().with(FIRST.identity(), SELF));
-    tasks.remove(0).run();
+    tasks.removeFirst().run();
     assertThat(rings.topology().plan()).isNull();
 
     tick();
-    tasks.remove(0).run();
+    tasks.removeFirst().run();
 
     assertThat(rings.topology().plan()).isNotNull();
   }

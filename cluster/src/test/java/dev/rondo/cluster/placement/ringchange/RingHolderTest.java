@@ -137,7 +137,7 @@ final class RingHolderTest {
     RingHolder holder = new RingHolder(SELF, saved);
     holder.propose(OLD.with(ClusterIdentity.of(SELF, losingVersion)));
     holder.record(ended(DONOR));
-    holder.followedBy(former -> List.of(DONOR));
+    holder.followedBy(_ -> List.of(DONOR));
 
     holder.propose(WINNER);
 

@@ -47,7 +47,7 @@ final class PromisesTest {
           null,
           new WriteSources(
               List::of,
-              TestPeers.proxy(HintStore.class, (store, targets, none) -> Set.of()),
+              TestPeers.proxy(HintStore.class, (_, _, _) -> Set.of()),
               () -> false,
               clones::offersUpTo),
           SETTLE_AGE_MILLIS);

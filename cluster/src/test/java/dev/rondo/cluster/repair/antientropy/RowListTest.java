@@ -31,8 +31,8 @@ final class RowListTest {
         .isEqualTo("03" + "026b31" + "0e" + "010101" + "01" + "0000000000000005" + "8201");
     List<ScanChunk.Row> read = RowList.decode(bytes);
     assertThat(read).hasSize(1);
-    assertThat(read.get(0).key()).isEqualTo(KEY);
-    assertThat(read.get(0).entry()).isEqualTo(TOMBSTONE);
+    assertThat(read.getFirst().key()).isEqualTo(KEY);
+    assertThat(read.getFirst().entry()).isEqualTo(TOMBSTONE);
   }
 
   @Test

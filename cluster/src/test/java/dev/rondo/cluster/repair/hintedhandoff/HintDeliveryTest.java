@@ -101,7 +101,7 @@ class HintDeliveryTest {
     List<Sent> sent = await().until(peers::takeSent, some -> !some.isEmpty());
     add("b");
     replay.pause();
-    peers.answerWrite(sent.get(0), Status.OK);
+    peers.answerWrite(sent.getFirst(), Status.OK);
     await().during(Duration.ofMillis(200)).until(() -> peers.takeSent().isEmpty());
     assertThat(replay.hasWork()).isTrue();
     round(1, Status.OK);

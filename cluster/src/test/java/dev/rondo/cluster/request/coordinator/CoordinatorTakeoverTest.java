@@ -50,7 +50,7 @@ class CoordinatorTakeoverTest {
   private Store watched(Store real) {
     return TestPeers.proxy(
         Store.class,
-        (self, method, arguments) -> {
+        (_, method, arguments) -> {
           if (method.getName().equals("read")) {
             beforeRead.run();
           }
@@ -62,7 +62,7 @@ class CoordinatorTakeoverTest {
     coordinator.update(
         TestPeers.key("k"),
         Consistency.QUORUM,
-        (current, now) -> {
+        (_, _) -> {
           byte[] large = Arrays.copyOf(value.getBytes(StandardCharsets.US_ASCII), 20_000);
           return Change.putString(value, large);
         },
@@ -83,7 +83,7 @@ class CoordinatorTakeoverTest {
   private List<TestPeers.Sent> answer(@Nullable Entry entry) {
     List<TestPeers.Sent> questions = peers.takeSent();
     assertThat(questions).hasSize(1);
-    TestPeers.Sent question = questions.get(0);
+    TestPeers.Sent question = questions.getFirst();
     if (question.message() instanceof ReadMessages.ReadChanges changes) {
       byte[] row = entry == null ? null : EntryCodec.encode(StoredRow.of(entry));
       peers.requests.replied(
@@ -117,7 +117,7 @@ class CoordinatorTakeoverTest {
     answerWrites(answer(null));
     set("two");
     List<TestPeers.Sent> writes = answer(TestPeers.written(2, 5, "missed"));
-    assertThat(TestPeers.entryOf(writes.get(0)).version().clock().counterOf(2)).isEqualTo(5);
+    assertThat(TestPeers.entryOf(writes.getFirst()).version().clock().counterOf(2)).isEqualTo(5);
     answerWrites(writes);
   }
 

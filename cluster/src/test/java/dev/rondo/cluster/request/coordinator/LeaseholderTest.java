@@ -74,11 +74,11 @@ final class LeaseholderTest {
   private Store failing(Store real) {
     return TestPeers.proxy(
         Store.class,
-        (self, method, arguments) -> {
+        (_, method, arguments) -> {
           if (method.getName().equals("mutate") && failsAfterChange) {
             Completion<?> done = (Completion<?>) arguments[2];
             StoreException failure = StoreException.io("a later batch", new IOException());
-            arguments[2] = Completions.of(result -> done.failure(failure), done::failure);
+            arguments[2] = Completions.of(_ -> done.failure(failure), done::failure);
           }
           return method.getName().equals("failedCommits")
               ? failedCommits
@@ -89,7 +89,7 @@ final class LeaseholderTest {
   private SlotLeases held() {
     return TestPeers.proxy(
         SlotLeases.class,
-        (self, method, arguments) ->
+        (_, method, arguments) ->
             switch (method.getName()) {
               case "held", "renewed" -> {
                 beforeLookUp.run();
@@ -108,15 +108,15 @@ final class LeaseholderTest {
 
   private void update(Update<String> update) {
     coordinator.update(
-        KEY, consistency, update, Completions.of(answers::add, cause -> answers.add("failed")));
+        KEY, consistency, update, Completions.of(answers::add, _ -> answers.add("failed")));
   }
 
   private void set() {
-    update((current, now) -> Change.putString("set", new byte[1]));
+    update((_, _) -> Change.putString("set", new byte[1]));
   }
 
   private void delete() {
-    update((current, now) -> current == null ? Change.keep("absent") : Change.delete("deleted"));
+    update((current, _) -> current == null ? Change.keep("absent") : Change.delete("deleted"));
   }
 
   @Test
@@ -301,7 +301,7 @@ final class LeaseholderTest {
         KEY,
         true,
         Consistency.QUORUM,
-        Completions.of(entry -> answers.add("read"), cause -> answers.add("failed")));
+        Completions.of(_ -> answers.add("read"), _ -> answers.add("failed")));
 
     assertThat(answers).isEmpty();
     assertThat(peers.sent).isNotEmpty();

@@ -57,9 +57,9 @@ class ManyKeysTest {
   private List<KeyedRow> answer(Message.Status status) {
     List<Sent> sent = await().until(peers::takeSent, taken -> !taken.isEmpty());
     assertThat(sent).hasSize(1);
-    WriteMessages.Batch write = (WriteMessages.Batch) sent.get(0).message();
+    WriteMessages.Batch write = (WriteMessages.Batch) sent.getFirst().message();
     peers.requests.replied(OTHER, new WriteMessages.WriteReply(write.id(), status));
-    return BatchCodec.decode(write).get(0).record().rows();
+    return BatchCodec.decode(write).getFirst().record().rows();
   }
 
   @Test
@@ -99,7 +99,7 @@ class ManyKeysTest {
   @Test
   void aNewCoordinatorReadsManyKeysAtOnceAndStopsAtAFailure() {
     List<Completion<@Nullable Entry>> reads = new ArrayList<>();
-    CompletableFuture<Boolean> ran = takeOver((request, done) -> reads.add(done));
+    CompletableFuture<Boolean> ran = takeOver((_, done) -> reads.add(done));
     int atOnce = reads.size();
     assertThat(atOnce).isBetween(100, 1_000);
 
@@ -111,7 +111,7 @@ class ManyKeysTest {
 
   @Test
   void readsThatCompleteAtOnceDoNotOverflowTheStack() {
-    assertThat(takeOver((request, done) -> done.success(TestPeers.written(1, 10, "value"))))
+    assertThat(takeOver((_, done) -> done.success(TestPeers.written(1, 10, "value"))))
         .succeedsWithin(Duration.ofSeconds(30));
   }
 }

@@ -56,8 +56,8 @@ final class ReplicationTest {
     coordinator.update(
         TestPeers.key(key),
         new Consistency(level, level),
-        (current, now) -> Change.putString(key, new byte[bytes]),
-        Completions.of(answers::add, cause -> answers.add(key + " failed")));
+        (_, _) -> Change.putString(key, new byte[bytes]),
+        Completions.of(answers::add, _ -> answers.add(key + " failed")));
     // without a lease the coordinator first asks what it has missed
     while (peers.sent.size() > before) {
       peers.answerRead(peers.sent.remove(before), null);
@@ -227,7 +227,7 @@ final class ReplicationTest {
   void refusedRecordBecomesAHintAndTheOthersAreConfirmed() {
     set("a", "b", "c");
 
-    confirmExcept(commit().get(0), 1, Status.NOT_READY);
+    confirmExcept(commit().getFirst(), 1, Status.NOT_READY);
 
     assertThat(answers).containsExactly("a", "c");
     assertThat(peers.hints).containsExactly(B + " " + TestPeers.key("b"));
@@ -247,7 +247,7 @@ final class ReplicationTest {
   @Test
   void brokenConnectionLeavesAHintForEachRecord() {
     set("a", "b");
-    confirm(commit().get(0));
+    confirm(commit().getFirst());
 
     peers.requests.disconnected(C);
 
@@ -268,12 +268,12 @@ final class ReplicationTest {
   void slowRecordIsSentAgainAlone() {
     set("a", "slow", "c");
 
-    confirmExcept(commit().get(0), 1, Status.SLOW);
+    confirmExcept(commit().getFirst(), 1, Status.SLOW);
 
     assertThat(answers).containsExactly("a", "c");
     List<Sent> again = peers.takeSent();
     assertThat(again).map(TestPeers::keysOf).containsExactly("slow");
-    peers.answerWrite(again.get(0), Status.OK);
+    peers.answerWrite(again.getFirst(), Status.OK);
     assertThat(answers).endsWith("slow");
   }
 

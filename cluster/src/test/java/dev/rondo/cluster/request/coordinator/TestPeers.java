@@ -70,7 +70,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   public List<NodeId> fallbacks = List.of();
 
   /** Which slots are changing hands. */
-  public IntPredicate handedOver = slot -> false;
+  public IntPredicate handedOver = _ -> false;
 
   /** The nodes of another data centre. */
   public Set<NodeId> far = Set.of();
@@ -150,7 +150,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
     for (int seconds = 0; sent.isEmpty() && seconds < 60; seconds++) {
       wait(1000);
     }
-    return sent.remove(0);
+    return sent.removeFirst();
   }
 
   public void answerRead(Sent request, @Nullable Entry entry) {
@@ -168,7 +168,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   public static Entry entryOf(Sent request) {
     byte[] row =
         request.message() instanceof WriteMessages.Batch batch
-            ? BatchCodec.decode(batch).get(0).record().rows().get(0).bytes()
+            ? BatchCodec.decode(batch).getFirst().record().rows().getFirst().bytes()
             : ((WriteMessages.Write) request.message()).row();
     return EntryCodec.decode(ByteCursor.wrap(row)).entry();
   }
@@ -179,7 +179,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
       return nameOf(write.key());
     }
     return BatchCodec.decode((WriteMessages.Batch) sent.message()).stream()
-        .map(item -> nameOf(item.record().rows().get(0).key()))
+        .map(item -> nameOf(item.record().rows().getFirst().key()))
         .toList()
         .toString();
   }
@@ -282,7 +282,7 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   /** What merges the writes of other nodes here. */
   public WriteService writeService(SlotLeases granted) {
     return new WriteService(
-        this, replica, requests, timers, (target, key, row) -> true, (slot, epoch) -> {}, granted);
+        this, replica, requests, timers, (_, _, _) -> true, (_, _) -> {}, granted);
   }
 
   /** A coordinator on this node, without retries. */
@@ -293,10 +293,10 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
         requests,
         timers,
         iterations,
-        (to, command, done) -> {
+        (_, _, _) -> {
           throw new AssertionError("nothing is claimed here");
         },
-        (target, key, row) -> hints.add(target + " " + key),
+        (target, key, _) -> hints.add(target + " " + key),
         new RequestSettings(
             2000, !fallbacks.isEmpty(), hedgePercent, 0, limits, RequestSettings.BUSY_WRITES),
         replicaCount,

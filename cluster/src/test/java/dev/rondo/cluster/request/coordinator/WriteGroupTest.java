@@ -47,11 +47,11 @@ final class WriteGroupTest {
             peers.timers,
             loop,
             new ReplicaClient(peers, peers.replica, peers.requests, peers.timers),
-            (target, key, row) -> peers.hints.add(target + " " + key),
+            (target, key, _) -> peers.hints.add(target + " " + key),
             RequestSettings.DEFAULT.withSloppy(false).withBusyWrites(0),
             new ReplicaAvailability(peers, peers.requests, false),
             supersededFor(TestPeers.key("lost")),
-            weakRewrite -> answers.add("rewritten"));
+            _ -> answers.add("rewritten"));
     replicate("held");
     replicate("lost");
     loop.commit();
@@ -64,7 +64,7 @@ final class WriteGroupTest {
 
   private SlotLeases supersededFor(Key key) {
     InvocationHandler leases =
-        (proxy, method, arguments) ->
+        (_, method, arguments) ->
             switch (method.getName()) {
               case "isSuperseded" -> arguments[0].equals(key.slot());
               case "isUpToDate" -> isUpToDate;
@@ -90,7 +90,7 @@ final class WriteGroupTest {
             level.isMajorityOf(3),
             UnconfirmedKeys.UNTRACKED,
             name,
-            Completions.of(answers::add, cause -> answers.add(name + " failed"))),
+            Completions.of(answers::add, _ -> answers.add(name + " failed"))),
         peers.store.failedCommits());
   }
 
@@ -128,7 +128,7 @@ final class WriteGroupTest {
 
   @Test
   void ownCopyCountsOnlyForTheSlotThatIsStillHeld() {
-    peers.answerWrite(peers.sent.get(0), Status.OK);
+    peers.answerWrite(peers.sent.getFirst(), Status.OK);
 
     assertThat(answers).containsExactly("held", "lost failed");
   }

@@ -209,21 +209,21 @@ final class WriteProgressTest {
   private Object fact(String name, List<Object> arguments) {
     return switch (name) {
       case "writes" -> situation.contains("group") ? 2 : 1;
-      case "hasGrantedAway" -> arguments.get(0).equals(grantedAway);
+      case "hasGrantedAway" -> arguments.getFirst().equals(grantedAway);
       case "slot" -> 0;
       case "hasLease", "isLeased" -> situation.contains("leased");
       case "leaseNumber" -> 7L;
       case "renewedLease" -> holdsLease ? OptionalLong.of(8) : OptionalLong.empty();
       case "hasDelta" -> situation.contains("delta");
       case "allowsFallbacks" -> situation.contains("sloppy");
-      case "hasMillisLeft" -> leftMillis > (Long) arguments.get(0);
+      case "hasMillisLeft" -> leftMillis > (Long) arguments.getFirst();
       default -> throw new UnsupportedOperationException(name);
     };
   }
 
   private void fire(List<String> words) {
-    String event = words.get(0);
-    String of = words.get(words.size() - 1);
+    String event = words.getFirst();
+    String of = words.getLast();
     switch (event) {
       case "START" -> progress.started(table.state.live(progress.targets()));
       case "PAUSED" -> progress.pauseEnded(node(of));

@@ -71,14 +71,14 @@ class ReplicatedReadTest {
   @Test
   void slowReadAsksAnotherReplica() {
     read(coordinator(5), Consistency.ONE);
-    Sent first = peers.takeSent().get(0);
+    Sent first = peers.takeSent().getFirst();
     peers.pass(39);
     assertThat(peers.takeSent()).isEmpty();
     peers.pass(2);
     List<Sent> second = peers.takeSent();
     assertThat(second).hasSize(1);
-    assertThat(second.get(0).to()).isNotEqualTo(first.to());
-    peers.answerRead(second.get(0), OLD);
+    assertThat(second.getFirst().to()).isNotEqualTo(first.to());
+    peers.answerRead(second.getFirst(), OLD);
     assertThat(answers).containsExactly("old");
   }
 
@@ -105,40 +105,40 @@ class ReplicatedReadTest {
   @Test
   void lateStaleReplicaIsRepaired() {
     read(coordinator(5), Consistency.ONE);
-    Sent slow = peers.takeSent().get(0);
+    Sent slow = peers.takeSent().getFirst();
     peers.pass(41);
-    Sent quick = peers.takeSent().get(0);
+    Sent quick = peers.takeSent().getFirst();
     peers.answerRead(quick, NEW);
     assertThat(answers).containsExactly("new");
     peers.answerRead(slow, OLD);
     List<Sent> repair = peers.takeSent();
     assertThat(repair).hasSize(1);
-    assertThat(repair.get(0).to()).isEqualTo(slow.to());
-    assertThat(TestPeers.entryOf(repair.get(0)).version()).isEqualTo(NEW.version());
+    assertThat(repair.getFirst().to()).isEqualTo(slow.to());
+    assertThat(TestPeers.entryOf(repair.getFirst()).version()).isEqualTo(NEW.version());
     assertThat(answers).hasSize(1);
   }
 
   @Test
   void lateNewerEntryIsSentToOthers() {
     read(coordinator(5), Consistency.ONE);
-    Sent slow = peers.takeSent().get(0);
+    Sent slow = peers.takeSent().getFirst();
     peers.pass(41);
-    Sent quick = peers.takeSent().get(0);
+    Sent quick = peers.takeSent().getFirst();
     peers.answerRead(quick, OLD);
     peers.answerRead(slow, NEW);
     List<Sent> repair = peers.takeSent();
     assertThat(repair).hasSize(1);
-    assertThat(repair.get(0).to()).isEqualTo(quick.to());
-    assertThat(TestPeers.entryOf(repair.get(0)).version()).isEqualTo(NEW.version());
+    assertThat(repair.getFirst().to()).isEqualTo(quick.to());
+    assertThat(TestPeers.entryOf(repair.getFirst()).version()).isEqualTo(NEW.version());
     assertThat(answers).containsExactly("old");
   }
 
   @Test
   void ignoresEqualLateAnswer() {
     read(coordinator(5), Consistency.ONE);
-    Sent slow = peers.takeSent().get(0);
+    Sent slow = peers.takeSent().getFirst();
     peers.pass(41);
-    peers.answerRead(peers.takeSent().get(0), OLD);
+    peers.answerRead(peers.takeSent().getFirst(), OLD);
     peers.answerRead(slow, OLD);
     assertThat(peers.takeSent()).isEmpty();
   }
@@ -155,7 +155,7 @@ class ReplicatedReadTest {
     coordinator.transact(
         List.of(KEY),
         Consistency.QUORUM,
-        view -> view.update(KEY, (current, now) -> Change.delete("deleted")),
+        view -> view.update(KEY, (_, _) -> Change.delete("deleted")),
         new Completion<>() {
           @Override
           public void success(String result) {

@@ -41,8 +41,7 @@ final class ForwardReceiverTest {
         new ForwardReceiver(
             peers.timers,
             loop,
-            (command, timeoutMillis, lateMillis, fence, done) ->
-                run(new String(command, US_ASCII), done));
+            (command, _, _, _, done) -> run(new String(command, US_ASCII), done));
   }
 
   @AfterEach
@@ -141,7 +140,7 @@ final class ForwardReceiverTest {
 
     assertThat(replies).containsExactly("[0 OK]", "[0 NOT_READY, 1 NOT_READY]");
     assertThat(receiver.isIdle()).isFalse();
-    waiting.get(0).success(REPLY);
+    waiting.getFirst().success(REPLY);
     assertThat(receiver.isIdle()).isTrue();
   }
 }

@@ -131,7 +131,7 @@ final class PeerForwarderTest {
   /** Lets three batches wait for a reply that takes two milliseconds. */
   private void beginToLinger() {
     forward(B, "a", "b", "c", "d");
-    Sent before = commit().get(0);
+    Sent before = commit().getFirst();
     forward(B, "e");
     forward(C, "x");
     forward(D, "y");
@@ -163,7 +163,7 @@ final class PeerForwarderTest {
   @Test
   void pipelineOfASingleClientDoesNotLinger() {
     forward(B, "a", "b", "c", "d");
-    reply(commit().get(0), 0, 1, 2, 3);
+    reply(commit().getFirst(), 0, 1, 2, 3);
 
     List.of(B, C, D).forEach(node -> forward(node, "e"));
 
@@ -173,7 +173,7 @@ final class PeerForwarderTest {
   @Test
   void silentNodeDelaysOtherCommandsOnlyUntilTheirOwnTimer() {
     forward(B, "a", "b", "c", "d");
-    Sent first = commit().get(0);
+    Sent first = commit().getFirst();
     forward(B, "e", "f", "g", "h");
     commit();
     reply(first, 0);
@@ -222,7 +222,7 @@ final class PeerForwarderTest {
   @Test
   void repliesComeInPartsAndInAnyOrder() {
     forward(B, "a", "b", "c");
-    Sent batch = commit().get(0);
+    Sent batch = commit().getFirst();
 
     reply(batch, 2, 0);
     assertThat(answers).containsExactly("c 2", "a 0");
@@ -237,7 +237,7 @@ final class PeerForwarderTest {
   @ValueSource(booleans = {false, true})
   void failureEndsOnlyTheCommandsWithoutAReply(boolean isLate) {
     forward(B, "a", "b", "c");
-    Sent batch = commit().get(0);
+    Sent batch = commit().getFirst();
     reply(batch, 1);
 
     if (isLate) {
@@ -254,7 +254,7 @@ final class PeerForwarderTest {
   @Test
   void refusalOfABatchEndsAllItsCommandsAsNotRun() {
     forward(B, "a", "b");
-    long id = request(commit().get(0)).id();
+    long id = request(commit().getFirst()).id();
 
     peers.requests.replied(B, ForwardReply.refusal(id, Status.NOT_READY, "too late"));
 
@@ -267,7 +267,7 @@ final class PeerForwarderTest {
   void replyToNoOpenCommandLeavesNoneWaiting(int index) {
     forward(B, "a", "b");
 
-    reply(commit().get(0), 0, index);
+    reply(commit().getFirst(), 0, index);
 
     assertThat(answers).containsExactly("a 0", "b TIMEOUT");
   }
@@ -279,9 +279,9 @@ final class PeerForwarderTest {
         () -> {
           throw new IllegalStateException("thrown by the test");
         };
-    forwarder.forward(B, ascii("a"), Completions.of(reply -> bug.run(), cause -> bug.run()));
+    forwarder.forward(B, ascii("a"), Completions.of(_ -> bug.run(), _ -> bug.run()));
     forward(B, "b");
-    Sent batch = commit().get(0);
+    Sent batch = commit().getFirst();
 
     if (isAnswered) {
       reply(batch, 0, 1);
@@ -326,7 +326,7 @@ final class PeerForwarderTest {
     List<Sent> sent = commit();
     assertThat(sent).map(PeerForwarderTest::shown).containsExactly("[a, b]", "[set, set]");
 
-    reply(sent.get(0), 0);
+    reply(sent.getFirst(), 0);
     peers.pass(TIMEOUT_MILLIS - 1);
 
     assertThat(answers).containsExactly("a 0", "b slow");

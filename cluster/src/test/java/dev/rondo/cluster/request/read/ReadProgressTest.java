@@ -198,7 +198,7 @@ final class ReadProgressTest {
                 Level.Named.QUORUM,
                 0),
             Requirements.of(2, table.placement),
-            MachineTable.proxy(ReadProgress.Facts.class, (fact, arguments) -> isTrue(fact)));
+            MachineTable.proxy(ReadProgress.Facts.class, (fact, _) -> isTrue(fact)));
 
     String done =
         MachineTable.play(

@@ -12,8 +12,7 @@ class AdmissionTest {
   private final Admission admission = new Admission(8);
   private final List<Completion<Boolean>> started = new ArrayList<>();
   private final List<Boolean> results = new ArrayList<>();
-  private final Completion<Boolean> done =
-      Completions.of(results::add, cause -> results.add(false));
+  private final Completion<Boolean> done = Completions.of(results::add, _ -> results.add(false));
 
   @Test
   void commandsWaitUntilOthersHaveEnded() {

@@ -46,7 +46,7 @@ final class CommandGroupsTest implements CommandGroups.Starter {
   public <T> void run(Transaction<T> work, Completion<T> done) {
     open.add(
         Completions.then(
-            done, now -> work.fence().await(Completions.attempt(done, isOpen -> work.run(null)))));
+            done, _ -> work.fence().await(Completions.attempt(done, _ -> work.run(null)))));
   }
 
   @Override
@@ -60,13 +60,13 @@ final class CommandGroupsTest implements CommandGroups.Starter {
         Level.Named.QUORUM,
         this,
         work,
-        Completions.of(replies::add, cause -> replies.add("failed")));
+        Completions.of(replies::add, _ -> replies.add("failed")));
   }
 
   /** Leaves a group of b and some other work in flight. */
   private void beginGroupWith(Transaction<String> work) {
-    begin(view -> "a");
-    begin(view -> "b");
+    begin(_ -> "a");
+    begin(_ -> "b");
     begin(work);
     open.remove().success(Done.DONE);
   }
@@ -81,14 +81,14 @@ final class CommandGroupsTest implements CommandGroups.Starter {
 
   @Test
   void waitingTransactionsRunAsOne() {
-    beginGroupWith(view -> "c");
+    beginGroupWith(_ -> "c");
     assertThat(commitAll()).isEqualTo(1);
     assertThat(replies).containsExactly("a", "b", "c");
   }
 
   @Test
   void failureOfOneMemberSparesTheOthers() {
-    beginGroupWith(view -> {
+    beginGroupWith(_ -> {
       throw new IllegalStateException();
     });
     commitAll();
@@ -97,7 +97,7 @@ final class CommandGroupsTest implements CommandGroups.Starter {
 
   @Test
   void eachMemberKeepsItsFence() {
-    beginGroupWith(Transaction.of(Transaction.Kind.ISOLATED, view -> "c").withFence(CLOSED));
+    beginGroupWith(Transaction.of(Transaction.Kind.ISOLATED, _ -> "c").withFence(CLOSED));
     commitAll();
     assertThat(replies).containsExactly("a", "b", "failed");
   }
@@ -105,7 +105,7 @@ final class CommandGroupsTest implements CommandGroups.Starter {
   @Test
   void retryRunsAlone() {
     beginGroupWith(
-        Transaction.of(Transaction.Kind.ISOLATED, view -> "c")
+        Transaction.of(Transaction.Kind.ISOLATED, _ -> "c")
             .withClient(0, new RetryGuard(1, false), null));
     assertThat(commitAll()).isEqualTo(3);
     assertThat(replies).containsExactly("a", "b", "c");
@@ -113,7 +113,7 @@ final class CommandGroupsTest implements CommandGroups.Starter {
 
   @Test
   void groupThatMayHaveCommittedDoesNotRunAgain() {
-    beginGroupWith(view -> "c");
+    beginGroupWith(_ -> "c");
     open.remove().failure(ClusterException.timeout("no answer"));
     assertThat(open).isEmpty();
     assertThat(replies).containsExactly("a", "failed", "failed");
@@ -121,7 +121,7 @@ final class CommandGroupsTest implements CommandGroups.Starter {
 
   @Test
   void refusalOfTheCommonKeysIsNotRetriedByEachMember() {
-    beginGroupWith(view -> "c");
+    beginGroupWith(_ -> "c");
     open.remove().failure(ClusterException.unavailable("no majority"));
     assertThat(open).isEmpty();
     assertThat(replies).containsExactly("a", "failed", "failed");
@@ -130,7 +130,7 @@ final class CommandGroupsTest implements CommandGroups.Starter {
   @Test
   void groupStartsWhenItIsFullOrHasWaited() {
     for (int i = 0; i < 66; i++) {
-      begin(view -> "a");
+      begin(_ -> "a");
     }
     groups.tick(49_000_000);
     assertThat(open).hasSize(2);

@@ -24,7 +24,7 @@ public final class PodState {
   /** Reads the StatefulSet, so that a fault shows before a shutdown depends on the answer. */
   public void probe(Pods pods) {
     try {
-      var unused = pods.wanted();
+      var _ = pods.wanted();
       failures = 0;
       apiError = null;
     } catch (IOException e) {

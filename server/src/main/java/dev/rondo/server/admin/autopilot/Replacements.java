@@ -68,7 +68,7 @@ public final class Replacements {
             .toList();
     // several live ones have their name from a copied config file
     return namesakes.size() == 1
-        ? Optional.of(new Pair(lost.id(), namesakes.get(0).id()))
+        ? Optional.of(new Pair(lost.id(), namesakes.getFirst().id()))
         : Optional.empty();
   }
 

@@ -101,7 +101,7 @@ public final class StatefulSet implements Pods {
         [{"op":"test","path":"/spec/replicas","value":%d},{"op":"replace","path":"/spec/replicas","value":%d}]\
         """
             .formatted(expected, wanted);
-    var unused =
+    var _ =
         bodyOf(
             send(
                 HttpRequest.newBuilder(URI.create(url + "/scale?fieldManager=rondo"))

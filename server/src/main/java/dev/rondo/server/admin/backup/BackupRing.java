@@ -75,7 +75,7 @@ public record BackupRing(
         parts.stream().map(dataCentres::get).filter(Objects::nonNull).distinct().toList();
     String advice =
         region == null && present.size() == 1 && Set.copyOf(dataCentres.values()).size() > 1
-            ? "; --data-centre %s backs up that data centre alone".formatted(present.get(0))
+            ? "; --data-centre %s backs up that data centre alone".formatted(present.getFirst())
             : "";
     for (List<String> ofSlots : replicas) {
       if (2 * ofSlots.stream().filter(missing::contains).count()

@@ -11,7 +11,7 @@ public record BackupTarget(String root, S3Endpoint endpoint) {
   /** Throws a {@link BackupException} if the root is a malformed URL. */
   public BackupTarget {
     if (S3Location.isOne(root)) {
-      var unused = S3Location.parse(root);
+      var _ = S3Location.parse(root);
     }
   }
 

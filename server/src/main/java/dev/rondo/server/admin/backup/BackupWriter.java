@@ -137,9 +137,7 @@ public final class BackupWriter {
   private static Optional<BackupSet.Part> last(Repository repository, List<String> parts)
       throws IOException {
     try {
-      return parts.isEmpty()
-          ? Optional.empty()
-          : BackupSet.Part.read(repository, parts.get(parts.size() - 1));
+      return parts.isEmpty() ? Optional.empty() : BackupSet.Part.read(repository, parts.getLast());
     } catch (BackupException e) {
       LOG.warn("no file of the previous backup is reused: {}", e.getMessage());
       return Optional.empty();

@@ -124,7 +124,7 @@ final class DirectoryRepository implements Repository {
 
   @Override
   public void delete(List<String> parts) throws IOException {
-    Path directory = Path.of(parts.get(0));
+    Path directory = Path.of(parts.getFirst());
     Files.deleteIfExists(directory.resolveSibling(BackupSummary.FILE));
     for (String part : parts) {
       Directories.delete(Path.of(part));

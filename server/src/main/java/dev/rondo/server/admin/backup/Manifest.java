@@ -105,10 +105,10 @@ public record Manifest(String name, Origin origin, long takenMillis, Map<String,
    */
   public static Manifest decode(String text, String where) {
     List<String> lines = text.lines().toList();
-    if (lines.isEmpty() || !lines.get(0).matches(HEAD + "[0-9]{1,6}")) {
+    if (lines.isEmpty() || !lines.getFirst().matches(HEAD + "[0-9]{1,6}")) {
       throw new BackupException(where + " is not the manifest of a backup");
     }
-    int version = Integer.parseInt(lines.get(0).substring(HEAD.length()));
+    int version = Integer.parseInt(lines.getFirst().substring(HEAD.length()));
     if (version > VERSION) {
       throw new BackupException(
           "%s is of version %d, this program knows versions up to %d"

@@ -68,7 +68,7 @@ final class S3Repository implements Repository {
 
   @Override
   public void delete(List<String> parts) throws IOException {
-    bucket.delete(root.keyOf(BackupSet.parentOf(parts.get(0))) + "/" + BackupSummary.FILE);
+    bucket.delete(root.keyOf(BackupSet.parentOf(parts.getFirst())) + "/" + BackupSummary.FILE);
     for (String part : parts) {
       bucket.delete(root.keyOf(part) + MANIFEST);
     }

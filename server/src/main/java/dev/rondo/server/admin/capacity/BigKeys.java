@@ -72,7 +72,7 @@ public final class BigKeys implements PutListener {
   private synchronized void forgetSmaller() {
     if (found.size() > MAX_KEYS) {
       List<BigKey> kept = largest(MAX_KEYS / 2);
-      minBytes = kept.get(kept.size() - 1).bytes();
+      minBytes = kept.getLast().bytes();
       found.keySet().retainAll(kept.stream().map(BigKey::key).collect(Collectors.toSet()));
     }
   }

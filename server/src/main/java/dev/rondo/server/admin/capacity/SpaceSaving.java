@@ -68,7 +68,7 @@ final class SpaceSaving<T> {
   }
 
   private Counter<T> replaceLightest(T item) {
-    Counter<T> lightest = all.get(0);
+    Counter<T> lightest = all.getFirst();
     for (Counter<T> counter : all) {
       lightest = counter.weight < lightest.weight ? counter : lightest;
     }

@@ -161,7 +161,7 @@ public final class ClusterWideSettings implements ConfigSetListener {
   private void awaitRing(int checksLeft, Runnable done) {
     Topology topology = node.topology();
     boolean isDone = topology == null || topology.plan() == null || checksLeft == 0;
-    var unused =
+    var _ =
         isDone
             ? scheduler.schedule(GOSSIP_MILLIS, done)
             : scheduler.schedule(RING_CHECK_MILLIS, () -> awaitRing(checksLeft - 1, done));

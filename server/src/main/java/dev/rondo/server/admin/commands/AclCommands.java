@@ -271,7 +271,7 @@ public final class AclCommands {
       user.flags().forEach(out::bulk);
       out.bulk("passwords");
       bulks(user.passwords(), out);
-      show(user.selectors().get(0), out);
+      show(user.selectors().getFirst(), out);
       out.bulk("selectors");
       out.array(more.size());
       for (Selector selector : more) {
@@ -364,7 +364,7 @@ public final class AclCommands {
   /** Inside EXEC, which cannot wait, the reply is sent before the other nodes have the change. */
   private void answerWhenShared(Invocation call, Reply reply) {
     if (call.mayWait()) {
-      sharing.publish(call.answering((done, out) -> reply.writeTo(out)));
+      sharing.publish(call.answering((_, out) -> reply.writeTo(out)));
     } else {
       sharing.publish(Sharing.UNANSWERED);
       call.reply(reply);
@@ -383,7 +383,7 @@ public final class AclCommands {
           }
           return ReplyWriter::ok;
         },
-        reply -> sharing.publish(Completions.of(done -> call.reply(reply), call::fail)));
+        reply -> sharing.publish(Completions.of(_ -> call.reply(reply), call::fail)));
   }
 
   private void save(Invocation call) {
@@ -393,7 +393,7 @@ public final class AclCommands {
         () -> {
           try {
             into.save();
-          } catch (IOException e) {
+          } catch (IOException _) {
             throw new CommandException(
                 "ERR There was an error trying to save the ACLs. Please check the server logs for"
                     + " more information");

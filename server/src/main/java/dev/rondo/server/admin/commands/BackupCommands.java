@@ -117,7 +117,7 @@ public final class BackupCommands {
     }
     call.update(
         call.key(2),
-        (current, nowMillis) -> {
+        (current, _) -> {
           if (current != null
               && isUnfinished(current)
               && current.type() == part.type()
@@ -132,18 +132,18 @@ public final class BackupCommands {
           }
           throw changedMeanwhile();
         },
-        (done, out) -> out.ok());
+        (_, out) -> out.ok());
   }
 
   private static void finish(Invocation call) {
     long expireAtMillis = Numbers.parseLong(call.argument(3));
     call.update(
         call.key(2),
-        (current, nowMillis) ->
+        (current, _) ->
             current != null && isUnfinished(current)
                 ? Change.expire(true, expireAtMillis)
                 : Change.keep(true),
-        (done, out) -> out.ok());
+        (_, out) -> out.ok());
   }
 
   private static boolean isUnfinished(Entry entry) {

@@ -105,7 +105,7 @@ final class BackupWriteCommands {
         call.text(2),
         BackupSummary.decode(new String(call.argument(3), UTF_8), "the summary"),
         options(call, 4),
-        answering(call, (done, out) -> out.ok()));
+        answering(call, (_, out) -> out.ok()));
   }
 
   private void list(Invocation call) {

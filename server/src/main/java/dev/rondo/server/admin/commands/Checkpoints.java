@@ -292,8 +292,8 @@ public final class Checkpoints {
     List<Path> complete = children(name -> COMPLETE.matcher(name).matches());
     Instant time = clock.instant();
     Path target = directory.resolve(NAME.format(time));
-    while (!complete.isEmpty() && target.compareTo(complete.get(complete.size() - 1)) <= 0) {
-      Path newest = complete.get(complete.size() - 1);
+    while (!complete.isEmpty() && target.compareTo(complete.getLast()) <= 0) {
+      Path newest = complete.getLast();
       time = NAME.parse(newest.getFileName().toString(), Instant::from).plusMillis(1);
       target = directory.resolve(NAME.format(time));
     }

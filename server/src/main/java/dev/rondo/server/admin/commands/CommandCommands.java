@@ -150,12 +150,12 @@ public final class CommandCommands {
   private static void list(Invocation call) {
     Arguments in = new Arguments(call.arguments(), FIRST_NAME);
     Arguments.require(!in.hasNext() || (in.take("FILTERBY") && in.remaining() == 2));
-    answerNames(call, in.hasNext() ? filter(in) : spec -> true);
+    answerNames(call, in.hasNext() ? filter(in) : _ -> true);
   }
 
   private static Predicate<CommandSpec> filter(Arguments in) {
     return switch (in.nextWord()) {
-      case "MODULE" -> spec -> false;
+      case "MODULE" -> _ -> false;
       case "ACLCAT" -> {
         String category = in.nextText().toLowerCase(Locale.ROOT);
         yield spec -> spec.categories().contains(category);

@@ -7,7 +7,7 @@ import java.util.List;
 @FunctionalInterface
 public interface ConfigSetListener {
   /** For a single node: does nothing. */
-  ConfigSetListener NONE = (changes, done) -> done.run();
+  ConfigSetListener NONE = (_, done) -> done.run();
 
   /**
    * Receives the changes that this node has applied.

@@ -65,8 +65,7 @@ public final class ConfigSharing {
   private void share(Invocation call) {
     requirePermission(call, "set");
     try {
-      cluster.share(
-          ConfigCommands.changes(call), Completions.of(done -> call.replyOk(), call::fail));
+      cluster.share(ConfigCommands.changes(call), Completions.of(_ -> call.replyOk(), call::fail));
     } catch (ConfigException e) {
       throw ConfigCommands.refusal(e);
     }

@@ -90,7 +90,7 @@ public final class DoctorCommands {
   }
 
   private static void answer(Invocation call, CompletableFuture<? extends Record> answer) {
-    var unused =
+    var _ =
         answer.whenComplete((value, failure) -> {
           if (failure == null) {
             byte[] json = Json.of(value).getBytes(StandardCharsets.UTF_8);

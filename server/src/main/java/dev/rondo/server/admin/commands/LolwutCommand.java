@@ -46,7 +46,7 @@ public final class LolwutCommand {
   private void lolwut(Invocation call) {
     if (call.argumentCount() > 2 && call.argumentIs(1, "VERSION")) {
       // There is one drawing only, but an invalid version is an error.
-      long unused = Numbers.parseLong(call.argument(2));
+      long _ = Numbers.parseLong(call.argument(2));
     }
     String text = drawing() + "\nRedis ver. " + redisVersion.get() + "\n";
     call.reply(out -> out.verbatim("txt", text));

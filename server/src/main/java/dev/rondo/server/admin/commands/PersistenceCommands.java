@@ -62,8 +62,8 @@ public final class PersistenceCommands {
   }
 
   private void saveInBackground(Invocation call) {
-    var unused = new Arguments(call.arguments(), 1).takeLast("SCHEDULE");
-    if (!checkpoints.start(failure -> {})) {
+    var _ = new Arguments(call.arguments(), 1).takeLast("SCHEDULE");
+    if (!checkpoints.start(_ -> {})) {
       throw inProgress();
     }
     String answer = call.mayWait() ? "Background saving started" : "Background saving scheduled";

@@ -54,7 +54,7 @@ record ApiRequest(
           fields.put(
               field.substring(0, equals), URLDecoder.decode(field.substring(equals + 1), UTF_8));
         }
-      } catch (IllegalArgumentException e) {
+      } catch (IllegalArgumentException _) {
         throw new HttpError(HTTP_BAD_REQUEST, "The request cannot be decoded.");
       }
     }

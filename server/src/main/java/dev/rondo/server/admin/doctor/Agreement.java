@@ -27,7 +27,7 @@ public final class Agreement {
         answers.stream()
             .map(fields ->
                 Optional.ofNullable(fields.get("version"))
-                    .filter(any -> PRESENT.contains(fields.get("state"))))
+                    .filter(_ -> PRESENT.contains(fields.get("state"))))
             .collect(Collectors.toSet());
     String verdict = "the replicas differ";
     if (versions.size() == 1) {

@@ -124,8 +124,8 @@ final class ClusterChecks {
             .settings()
             .forEach((setting, value) ->
                 nodesByValue
-                    .computeIfAbsent(setting, any -> new TreeMap<>())
-                    .computeIfAbsent(value, any -> new ArrayList<>())
+                    .computeIfAbsent(setting, _ -> new TreeMap<>())
+                    .computeIfAbsent(value, _ -> new ArrayList<>())
                     .add(node.label())));
     nodesByValue.forEach((setting, values) -> {
       if (values.size() > 1) {
@@ -147,8 +147,8 @@ final class ClusterChecks {
     Map<String, List<String>> groups = new LinkedHashMap<>();
     answers.forEach((node, facts) ->
         Optional.ofNullable(facts.secrets())
-            .ifPresent(hash ->
-                groups.computeIfAbsent(hash, first -> new ArrayList<>()).add(node.label())));
+            .ifPresent(
+                hash -> groups.computeIfAbsent(hash, _ -> new ArrayList<>()).add(node.label())));
     if (groups.size() > 1) {
       findings.accept(
           Check.USERS_DIFFER.found(

@@ -32,7 +32,7 @@ public final class HealthMeters {
   /** To be called before each scrape. It waits for no node: their answers serve the next scrape. */
   public void update() {
     verdict = Verdict.of(doctor.survey());
-    var unused = doctor.refresh();
+    var _ = doctor.refresh();
   }
 
   private double read(ToDoubleFunction<Verdict> figure) {

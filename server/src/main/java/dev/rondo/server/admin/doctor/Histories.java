@@ -25,7 +25,7 @@ public final class Histories {
    * @return for each node, whether it has answered
    */
   public Map<NodeId, CompletableFuture<Boolean>> refresh(Layout layout) {
-    copies.keySet().retainAll(layout.ids(node -> true));
+    copies.keySet().retainAll(layout.ids(_ -> true));
     Map<NodeId, CompletableFuture<Boolean>> answered = new LinkedHashMap<>();
     layout
         .nodes()
@@ -49,6 +49,6 @@ public final class Histories {
 
   /** What is known of a node. */
   public History of(NodeId node) {
-    return copies.computeIfAbsent(node, first -> new History());
+    return copies.computeIfAbsent(node, _ -> new History());
   }
 }

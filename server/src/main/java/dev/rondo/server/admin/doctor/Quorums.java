@@ -51,7 +51,7 @@ final class Quorums {
   private void add(List<SlotRange> ranges) {
     for (SlotRange range : ranges) {
       slotsByReplicas
-          .computeIfAbsent(range.replicas(), replicas -> new BitSet())
+          .computeIfAbsent(range.replicas(), _ -> new BitSet())
           .set(range.first(), range.last() + 1);
     }
   }

@@ -56,7 +56,7 @@ public record Survey(Layout layout, Map<NodeId, Facts> facts, Set<NodeId> silent
   /** The leases of a node that is up, as far as they are known. */
   Optional<Facts.Leases> leasesOf(Node node) {
     return Optional.ofNullable(facts.get(node.id()))
-        .filter(own -> stateOf(node) == State.UP)
+        .filter(_ -> stateOf(node) == State.UP)
         .map(Facts::leases);
   }
 

@@ -84,8 +84,7 @@ public record Verdict(
     layout.nodes().forEach(node -> NodeChecks.run(survey, node, findings::add));
     // a single node cannot meet min-replicas-to-write for that very reason
     if (lost == 0 && atRisk > 0 && (belowMinimum == 0 || layout.nodes().size() == 1)) {
-      findings.add(
-          noSpareReplica(layout, atRisk, quorums.slotsLost(layout.ids(node -> true), 1) > 0));
+      findings.add(noSpareReplica(layout, atRisk, quorums.slotsLost(layout.ids(_ -> true), 1) > 0));
     }
     new RegionChecks(survey, findings::add).run();
     FlushChecks.run(survey, findings::add);
@@ -154,7 +153,7 @@ public record Verdict(
   }
 
   private static Status statusOf(List<Finding> gravestFirst) {
-    return switch (gravestFirst.isEmpty() ? Severity.ADVICE : gravestFirst.get(0).severity()) {
+    return switch (gravestFirst.isEmpty() ? Severity.ADVICE : gravestFirst.getFirst().severity()) {
       case CRITICAL -> Status.CRITICAL;
       case WARNING -> Status.WARNING;
       case ADVICE -> Status.OK;

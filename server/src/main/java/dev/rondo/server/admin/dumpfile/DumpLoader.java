@@ -72,7 +72,7 @@ public final class DumpLoader implements DumpFile.Receiver {
             CommandChecks.withoutLimits(new ClientPause(clock), clock),
             CommandReports.none(clock, System::nanoTime),
             () -> ConsistencyPolicy.of(Consistency.ONE));
-    this.writer = new BatchWriter(new OwnNode(), new RetryPolicy(0, clock, duration -> {}));
+    this.writer = new BatchWriter(new OwnNode(), new RetryPolicy(0, clock, _ -> {}));
     this.startedMillis = clock.millis();
     this.reportedMillis = startedMillis;
   }
@@ -116,7 +116,7 @@ public final class DumpLoader implements DumpFile.Receiver {
     if (expireAtMillis > clock.millis()) {
       writer.write(
           key,
-          (reply, retried) -> keys += isLoaded(key, reply) ? 1 : 0,
+          (reply, _) -> keys += isLoaded(key, reply) ? 1 : 0,
           Bytes.of("RESTORE"),
           key.bytes(),
           Bytes.of(Long.toString(expireAtMillis == Entry.NO_EXPIRY ? 0 : expireAtMillis)),
@@ -132,7 +132,7 @@ public final class DumpLoader implements DumpFile.Receiver {
 
   private void runAlone(String subject, byte[]... command) throws IOException {
     writer.drain();
-    writer.write(new Key(0, new byte[0]), (reply, retried) -> isLoaded(subject, reply), command);
+    writer.write(new Key(0, new byte[0]), (reply, _) -> isLoaded(subject, reply), command);
     writer.drain();
   }
 

@@ -84,7 +84,7 @@ public final class MaxMemoryConfig {
       activate();
     }
     enforceLimits();
-    PARTS.forEach(part -> config.onChange(part, value -> enforceLimits()));
+    PARTS.forEach(part -> config.onChange(part, _ -> enforceLimits()));
   }
 
   /**

@@ -99,7 +99,7 @@ public final class AdminServer implements AutoCloseable {
     Map<String, Function<String, Response>> endpoints = new HashMap<>();
     endpoints.put(
         "/metrics",
-        query -> new Response(OK, "text/plain; version=0.0.4; charset=utf-8", metrics.get()));
+        _ -> new Response(OK, "text/plain; version=0.0.4; charset=utf-8", metrics.get()));
     probes.forEach((path, probe) -> endpoints.put(path, query -> response(probe.apply(query))));
     http.createContext(
         "/",

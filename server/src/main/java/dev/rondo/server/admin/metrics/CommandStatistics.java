@@ -47,7 +47,7 @@ public final class CommandStatistics {
 
   private Cell cell(String name) {
     Cell cell = cells.get(name);
-    return cell == null ? cells.computeIfAbsent(name, key -> new Cell()) : cell;
+    return cell == null ? cells.computeIfAbsent(name, _ -> new Cell()) : cell;
   }
 
   /** The statistics of every command that was ever called, by name. */

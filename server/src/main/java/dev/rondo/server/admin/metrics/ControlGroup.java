@@ -58,7 +58,7 @@ final class ControlGroup {
   private static List<String> lines(Path file) {
     try {
       return Files.isReadable(file) ? Files.readAllLines(file) : List.of();
-    } catch (IOException e) {
+    } catch (IOException _) {
       return List.of(); // treated like a system without control groups
     }
   }

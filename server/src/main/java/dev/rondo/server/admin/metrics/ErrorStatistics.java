@@ -30,7 +30,7 @@ public final class ErrorStatistics {
     if (counter == null) {
       counter =
           counts.computeIfAbsent(
-              counts.size() < MAX_PREFIXES ? prefix : OVERFLOW, key -> new LongAdder());
+              counts.size() < MAX_PREFIXES ? prefix : OVERFLOW, _ -> new LongAdder());
     }
     counter.increment();
   }

@@ -32,7 +32,7 @@ public final class InfoReport {
         new Section("stats", true, InfoActivitySections::stats),
         new Section("replication", true, InfoSections::replication),
         new Section("cpu", true, InfoSections::cpu),
-        new Section("modules", true, stats -> new InfoSection("Modules")),
+        new Section("modules", true, _ -> new InfoSection("Modules")),
         new Section("commandstats", false, InfoActivitySections::commandStatistics),
         new Section("errorstats", true, InfoActivitySections::errorStatistics),
         new Section("latencystats", false, InfoActivitySections::latencyStatistics),

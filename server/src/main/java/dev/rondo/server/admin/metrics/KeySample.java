@@ -39,7 +39,7 @@ public final class KeySample {
       size = entry.stringLength();
     }
     sizes
-        .computeIfAbsent(entry.type(), type -> new TreeMap<>())
+        .computeIfAbsent(entry.type(), _ -> new TreeMap<>())
         .merge(Long.highestOneBit(size), 1L, Long::sum);
   }
 
@@ -59,7 +59,7 @@ public final class KeySample {
    */
   SortedMap<Long, Long> sizes(DataType type, long allKeys) {
     SortedMap<Long, Long> counts = new TreeMap<>(sizes.getOrDefault(type, new TreeMap<>()));
-    counts.replaceAll((size, count) -> scaled(count, allKeys));
+    counts.replaceAll((_, count) -> scaled(count, allKeys));
     counts.values().removeIf(count -> count == 0);
     return counts;
   }

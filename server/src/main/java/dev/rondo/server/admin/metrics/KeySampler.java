@@ -68,7 +68,7 @@ public final class KeySampler {
           }
         },
         Completions.of(
-            unused -> {
+            _ -> {
               samples.set(database, sample);
               sampleFrom(database + 1, startedMillis);
             },

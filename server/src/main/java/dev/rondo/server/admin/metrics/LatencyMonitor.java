@@ -39,7 +39,7 @@ public final class LatencyMonitor {
 
     /** The newest sample. */
     public Sample latest() {
-      return samples.get(samples.size() - 1);
+      return samples.getLast();
     }
   }
 
@@ -99,7 +99,7 @@ public final class LatencyMonitor {
     if (!events.containsKey(event) && events.size() == MAX_EVENTS) {
       throw new IllegalStateException("too many kinds of events: " + event);
     }
-    events.computeIfAbsent(event, key -> new Series()).add(sample);
+    events.computeIfAbsent(event, _ -> new Series()).add(sample);
   }
 
   /** All events, by name. */

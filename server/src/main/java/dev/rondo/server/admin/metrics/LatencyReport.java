@@ -102,7 +102,7 @@ public final class LatencyReport {
     double average = samples.stream().mapToLong(Sample::millis).average().orElse(0);
     double deviation =
         samples.stream().mapToDouble(s -> Math.abs(s.millis() - average)).average().orElse(0);
-    long span = history.latest().timeSeconds() - samples.get(0).timeSeconds();
+    long span = history.latest().timeSeconds() - samples.getFirst().timeSeconds();
     return "%s: %d seconds with spikes, average %.0f ms, mean deviation %.0f ms, one in %.1f s, longest ever %d ms"
         .formatted(
             history.event(),

@@ -119,7 +119,7 @@ public final class ProcessProbe {
     }
     try {
       return Files.readAllLines(path);
-    } catch (IOException e) {
+    } catch (IOException _) {
       // the file has disappeared: treated like a system without it
       return List.of();
     }

@@ -51,6 +51,6 @@ final class UnfinishedRequests {
 
   private synchronized void exit() {
     readers.remove(Thread.currentThread());
-    var unused = Thread.interrupted(); // a late interrupt must not close a file of the handler
+    var _ = Thread.interrupted(); // a late interrupt must not close a file of the handler
   }
 }

@@ -64,7 +64,7 @@ public final class ClusterWarnings {
 
   /** Checks regularly, on the scheduler's thread. */
   public void start() {
-    var unused = scheduler.schedule(CHECK_MILLIS, this::check);
+    var _ = scheduler.schedule(CHECK_MILLIS, this::check);
   }
 
   private void check() {
@@ -150,7 +150,7 @@ public final class ClusterWarnings {
   private Optional<String> missingReplacement() {
     ClusterReport now = report.get();
     return now.mayReplace(now.self())
-        .filter(lost -> !isReplacing(now.self()))
+        .filter(_ -> !isReplacing(now.self()))
         .map(lost ->
             "this node holds no data, and cannot join while node %s is down. If that node is lost, run: rondo replace %s %s"
                 .formatted(lost, lost, now.self()));

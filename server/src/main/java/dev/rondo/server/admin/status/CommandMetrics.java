@@ -41,7 +41,7 @@ public record CommandMetrics(
             config.get(MonitoringSettings.SLOWLOG_MAX_LEN));
     config.onChange(MonitoringSettings.SLOWLOG_LOG_SLOWER_THAN, slowLog::setThresholdMicros);
     config.onChange(MonitoringSettings.SLOWLOG_MAX_LEN, slowLog::setMaxEntries);
-    config.onChange(MonitoringSettings.HIDE_USER_DATA_FROM_LOG, hides -> slowLog.clear());
+    config.onChange(MonitoringSettings.HIDE_USER_DATA_FROM_LOG, _ -> slowLog.clear());
     LatencyMonitor latency =
         new LatencyMonitor(clock, config.get(MonitoringSettings.LATENCY_MONITOR_THRESHOLD));
     config.onChange(MonitoringSettings.LATENCY_MONITOR_THRESHOLD, latency::setThresholdMillis);

@@ -221,7 +221,7 @@ public final class NodeFacts implements Supplier<Facts> {
     for (String name : parts.settings().values().keySet()) {
       Settings.find(name)
           .filter(setting -> !setting.isSecret())
-          .flatMap(setting -> config.format(name))
+          .flatMap(_ -> config.format(name))
           .ifPresent(value -> settings.put(name, value));
     }
     settings.put(

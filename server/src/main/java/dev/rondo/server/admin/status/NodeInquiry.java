@@ -52,7 +52,7 @@ public record NodeInquiry(
   private <T> CompletableFuture<T> later(Supplier<T> work) {
     try {
       return CompletableFuture.supplyAsync(work, thread);
-    } catch (RejectedExecutionException e) {
+    } catch (RejectedExecutionException _) {
       return CompletableFuture.failedFuture(new CommandException("ERR the doctor is busy"));
     }
   }

@@ -69,10 +69,10 @@ public final class PrefixSampler {
       int first = part * SLOTS_OF_PART;
       counted =
           counted
-              .thenCompose(before -> read(first))
+              .thenCompose(_ -> read(first))
               .thenAcceptAsync(chunk -> count(chunk, first, keys, tally), thread);
     }
-    return counted.thenApply(all -> tally.result(keys, bytes));
+    return counted.thenApply(_ -> tally.result(keys, bytes));
   }
 
   private CompletableFuture<ScanChunk> read(int firstSlot) {

@@ -60,7 +60,7 @@ final class PrefixTally {
   void add(Key key, long bytes, boolean hasTtl, double weight) {
     int length = Math.min(key.bytes().length, MAX_PREFIX_BYTES);
     Matcher step = STEP.matcher(new String(key.bytes(), 0, length, ISO_8859_1));
-    Branch branch = databases.computeIfAbsent(key.database(), first -> new Branch());
+    Branch branch = databases.computeIfAbsent(key.database(), _ -> new Branch());
     while (true) {
       branch.sampled++;
       branch.keys += weight;
@@ -69,7 +69,7 @@ final class PrefixTally {
       if (!step.find()) {
         return;
       }
-      branch = branch.branches.computeIfAbsent(step.group(), first -> new Branch());
+      branch = branch.branches.computeIfAbsent(step.group(), _ -> new Branch());
     }
   }
 

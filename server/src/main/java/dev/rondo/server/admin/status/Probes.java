@@ -61,14 +61,7 @@ public final class Probes {
   /** Each takes the query of its request. */
   public Map<String, Function<String, Health>> byPath() {
     return Map.of(
-        "/health",
-        query -> health(),
-        "/ready",
-        this::ready,
-        "/up",
-        query -> up(),
-        "/live",
-        query -> live());
+        "/health", _ -> health(), "/ready", this::ready, "/up", _ -> up(), "/live", _ -> live());
   }
 
   /** Whether reads and writes work. */
@@ -163,12 +156,12 @@ public final class Probes {
       for (Executor loop : loops) {
         taskOf(loop).get(LOOP_SECONDS, TimeUnit.SECONDS);
       }
-    } catch (TimeoutException e) {
+    } catch (TimeoutException _) {
       return new Health(false, "an event loop hangs");
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return new Health(false, Service.STOPPING.text());
-    } catch (RejectedExecutionException | ExecutionException e) {
+    } catch (RejectedExecutionException | ExecutionException _) {
       return new Health(false, "the event loops have ended");
     }
     return new Health(true, "running");
@@ -177,7 +170,7 @@ public final class Probes {
   private synchronized CompletableFuture<?> taskOf(Executor loop) {
     return tasks.compute(
         loop,
-        (same, last) ->
+        (_, last) ->
             last == null || last.isDone() ? CompletableFuture.runAsync(() -> {}, loop) : last);
   }
 }

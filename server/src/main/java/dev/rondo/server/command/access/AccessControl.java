@@ -41,7 +41,7 @@ public final class AccessControl {
   /** An instance without an ACL log. */
   public static AccessControl withoutLog() {
     return new AccessControl(
-        new AccessLog(InstantSource.system(), () -> 0), AuditLog.NONE, session -> "");
+        new AccessLog(InstantSource.system(), () -> 0), AuditLog.NONE, _ -> "");
   }
 
   /** Why a command is denied, or null if it is allowed. It must have passed the arity check. */

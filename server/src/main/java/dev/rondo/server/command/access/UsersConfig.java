@@ -74,7 +74,7 @@ public final class UsersConfig {
     users.listener(new LostAccess(sessions, table));
     if (!ClusterSettings.isCluster(
         config)) { // otherwise it changes all nodes, once CONFIG SET has succeeded
-      config.onChange(NetworkSettings.REQUIREPASS, password -> users.passwordRequired());
+      config.onChange(NetworkSettings.REQUIREPASS, _ -> users.passwordRequired());
     }
   }
 

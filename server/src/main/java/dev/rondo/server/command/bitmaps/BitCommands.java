@@ -42,7 +42,7 @@ final class BitCommands {
     int bit = BitOps.parseBit(call.argument(3));
     call.update(
         call.key(1),
-        (current, nowMillis) -> {
+        (current, _) -> {
           byte[] value = byteAt(current, offset >> 3);
           int old = BitOps.getBit(value, offset & 7);
           if (old == bit && value.length > 0) {
@@ -70,7 +70,7 @@ final class BitCommands {
     List<Key> keys = call.keys();
     call.transact(
         keys,
-        view -> combine(view, operator, keys.get(0), keys.subList(1, keys.size())),
+        view -> combine(view, operator, keys.getFirst(), keys.subList(1, keys.size())),
         (length, out) -> out.integer(length));
   }
 
@@ -81,8 +81,7 @@ final class BitCommands {
     byte[] result = BitOps.combine(operator, values);
     int length = result.length;
     Update<Integer> update =
-        (current, nowMillis) ->
-            length == 0 ? Change.delete(0) : Change.putString(length, result).as(Events.SET);
+        (_, _) -> length == 0 ? Change.delete(0) : Change.putString(length, result).as(Events.SET);
     return view.update(destination, Update.ofVersion(update));
   }
 }

@@ -135,7 +135,7 @@ public final class BitOps {
       throw new IllegalArgumentException(operator + " of " + sources.size() + " sources");
     }
     int length = sources.stream().mapToInt(source -> source.length).max().getAsInt();
-    byte[] result = Arrays.copyOf(sources.get(0), length);
+    byte[] result = Arrays.copyOf(sources.getFirst(), length);
     if (operator == Operator.NOT) {
       for (int i = 0; i < length; i++) {
         result[i] = (byte) ~result[i];

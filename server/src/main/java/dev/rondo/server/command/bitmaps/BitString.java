@@ -34,7 +34,7 @@ final class BitString {
   /** How many bits are set between two indexes, as {@link Ranges#clamp} reads them. */
   long count(long start, long end, Unit unit) {
     long[] count = {0};
-    var unused =
+    var _ =
         forEachBlock(
             Ranges.clamp(start, end, length(unit)),
             unit,

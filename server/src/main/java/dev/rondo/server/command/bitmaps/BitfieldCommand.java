@@ -28,9 +28,7 @@ final class BitfieldCommand {
       return;
     }
     call.update(
-        call.key(1),
-        (current, nowMillis) -> apply(program, current),
-        BitfieldCommand::writeReplies);
+        call.key(1), (current, _) -> apply(program, current), BitfieldCommand::writeReplies);
   }
 
   /** BITFIELD_RO key [GET type offset ...]. */

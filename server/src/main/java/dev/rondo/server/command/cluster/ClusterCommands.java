@@ -349,7 +349,7 @@ public final class ClusterCommands {
     String text = call.text(2);
     NodeId node =
         ClusterIds.parse(text).orElseThrow(() -> new CommandException("ERR Unknown node " + text));
-    background.answerOk(call, () -> PlanCommands.take(same -> forget(node, text), call));
+    background.answerOk(call, () -> PlanCommands.take(_ -> forget(node, text), call));
   }
 
   private void forget(NodeId node, String text) {

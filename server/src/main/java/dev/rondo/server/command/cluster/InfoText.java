@@ -54,7 +54,7 @@ final class InfoText {
 
   /** How many nodes own slots. */
   private static long owners(ClusterReport report) {
-    return report.ranges().stream().map(range -> range.replicas().get(0)).distinct().count();
+    return report.ranges().stream().map(range -> range.replicas().getFirst()).distinct().count();
   }
 
   private static void add(StringBuilder text, String field, Object value) {

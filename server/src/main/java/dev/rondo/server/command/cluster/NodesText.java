@@ -35,7 +35,7 @@ final class NodesText {
   String nodes(boolean listsReplicas) {
     Map<String, List<int[]>> slots = new TreeMap<>();
     for (ServedRange range : served) {
-      append(slots.computeIfAbsent(idOf(range.master()), id -> new ArrayList<>()), range);
+      append(slots.computeIfAbsent(idOf(range.master()), _ -> new ArrayList<>()), range);
     }
     StringBuilder text = new StringBuilder();
     for (KnownNode node : report.present()) {
@@ -54,7 +54,7 @@ final class NodesText {
 
   /** Merges adjacent ranges. */
   private static void append(List<int[]> runs, ServedRange range) {
-    int[] before = runs.isEmpty() ? null : runs.get(runs.size() - 1);
+    int[] before = runs.isEmpty() ? null : runs.getLast();
     if (before != null && before[1] == range.first() - 1) {
       before[1] = range.last();
     } else {

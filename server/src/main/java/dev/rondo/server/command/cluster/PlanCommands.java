@@ -47,7 +47,7 @@ final class PlanCommands {
 
   CommandSpec[] rows() {
     return new CommandSpec[] {
-      changing("cancel", 2, call -> changes.get().cancel(), "Cancels a change of the ring."),
+      changing("cancel", 2, _ -> changes.get().cancel(), "Cancels a change of the ring."),
       changing(
           "leave", 3, call -> changes.get().leave(node(call, 2)), "Takes a node out of the ring."),
       changing(

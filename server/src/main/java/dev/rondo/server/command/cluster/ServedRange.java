@@ -27,7 +27,7 @@ record ServedRange(int first, int last, KnownNode master, List<KnownNode> replic
     for (SlotRange range : report.ranges()) {
       ServedRange next = of(range, report);
       if (next != null) {
-        ServedRange before = served.isEmpty() ? null : served.get(served.size() - 1);
+        ServedRange before = served.isEmpty() ? null : served.getLast();
         if (before != null && before.last == next.first - 1 && before.isServedLike(next)) {
           served.set(served.size() - 1, before.until(next.last));
         } else {
@@ -65,7 +65,7 @@ record ServedRange(int first, int last, KnownNode master, List<KnownNode> replic
                     node.dataCentre().equals(here),
                     node.isCaughtUp(),
                     node.member().isInFullService())))
-        .orElse(nodes.get(0));
+        .orElse(nodes.getFirst());
   }
 
   /** The replicas in the master's data centre. */

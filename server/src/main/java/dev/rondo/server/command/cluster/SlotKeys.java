@@ -33,7 +33,7 @@ final class SlotKeys {
       throw new CommandException("ERR Invalid slot");
     }
     Counter counter = new Counter((int) slot);
-    walk(call, (int) slot, counter, (end, out) -> out.integer(counter.keys));
+    walk(call, (int) slot, counter, (_, out) -> out.integer(counter.keys));
   }
 
   static void get(Invocation call) {
@@ -51,7 +51,7 @@ final class SlotKeys {
         call,
         (int) slot,
         collector,
-        (end, out) -> {
+        (_, out) -> {
           out.array(collector.keys.size());
           collector.keys.forEach(out::bulk);
         });

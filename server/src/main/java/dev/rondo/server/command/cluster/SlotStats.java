@@ -43,7 +43,7 @@ record SlotStats(int first, int last, int order, int limit) {
           chunk.rows().forEach(row -> counts[row.key().slot()]++);
           return chunk.nextCursor() >>> Integer.SIZE <= asked.last;
         },
-        call.answering((end, out) -> asked.write(report, counts, out)));
+        call.answering((_, out) -> asked.write(report, counts, out)));
   }
 
   private static SlotStats parse(Invocation call) {

@@ -57,14 +57,14 @@ final class TopologyReplies {
     ClusterReport report = map.report();
     Map<NodeId, List<ServedRange>> shards = new LinkedHashMap<>();
     for (ServedRange range : ServedRange.of(report)) {
-      shards.computeIfAbsent(range.master().id(), id -> new ArrayList<>()).add(range);
+      shards.computeIfAbsent(range.master().id(), _ -> new ArrayList<>()).add(range);
     }
     List<KnownNode> idle = withoutSlots(report);
     return out -> {
       out.array(shards.size() + idle.size());
       for (List<ServedRange> shard : shards.values()) {
         List<Endpoint> replicas = listsReplicas ? map.replicasOf(shard) : List.of();
-        KnownNode master = shard.get(0).master();
+        KnownNode master = shard.getFirst().master();
         shardHead(shard, 1 + replicas.size(), out);
         // clients drop the slots of a master that is not online
         shardNode(
@@ -182,7 +182,7 @@ final class TopologyReplies {
     long held = 0;
     for (SlotRange range : report.ranges()) {
       int slots = range.last() - range.first() + 1;
-      primary += range.replicas().get(0).equals(node.id()) ? slots : 0;
+      primary += range.replicas().getFirst().equals(node.id()) ? slots : 0;
       held += range.replicas().contains(node.id()) ? slots : 0;
     }
     Map<String, Object> fields = new LinkedHashMap<>();

@@ -42,7 +42,7 @@ final class ClientKill {
   }
 
   private Predicate<Session> filters(Invocation call) {
-    Predicate<Session> chosen = session -> true;
+    Predicate<Session> chosen = _ -> true;
     boolean skipMe = true;
     for (Arguments in = new Arguments(call.arguments(), 2); in.hasNext(); ) {
       if (in.take("SKIPME")) {

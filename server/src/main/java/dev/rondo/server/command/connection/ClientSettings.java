@@ -73,6 +73,6 @@ final class ClientSettings {
           case "SKIP" -> session.replyMode() == ReplyMode.OFF ? ReplyMode.OFF : ReplyMode.SKIP_NEXT;
           default -> throw CommandException.syntaxError();
         });
-    call.reply(session.replyMode() == ReplyMode.ON ? ReplyWriter::ok : out -> {});
+    call.reply(session.replyMode() == ReplyMode.ON ? ReplyWriter::ok : _ -> {});
   }
 }

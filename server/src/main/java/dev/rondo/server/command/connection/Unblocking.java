@@ -4,7 +4,7 @@ package dev.rondo.server.command.connection;
 @FunctionalInterface
 public interface Unblocking {
   /** For a node without blocked clients. */
-  Unblocking NONE = (clientId, withError) -> false;
+  Unblocking NONE = (_, _) -> false;
 
   /**
    * Ends a wait.

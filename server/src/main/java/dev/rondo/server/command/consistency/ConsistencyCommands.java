@@ -35,7 +35,7 @@ public final class ConsistencyCommands {
         CommandSpec.named("at", -3, RONDO, ConsistencyCommands::at)
             .flags(NOSCRIPT, NO_MULTI, SKIP_MONITOR, SKIP_SLOWLOG, LOADING, STALE, FAST)
             .categories("connection")
-            .movableKeys(args -> List.of())
+            .movableKeys(_ -> List.of())
             .complexity("That of the command")
             .summary(
                 "Runs one command with a consistency of its own: AT <level> <command ...> or AT R=1"
@@ -165,7 +165,7 @@ public final class ConsistencyCommands {
     Level level;
     try {
       level = Level.parse(text);
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       List<String> names = Arrays.stream(Level.Named.values()).map(Level.Named::name).toList();
       throw new CommandException(
           "ERR unknown consistency level '%s', use %s or a number of replicas"

@@ -67,12 +67,12 @@ public final class SiblingCommands {
     VectorClock context;
     try {
       context = SiblingContext.parse(call.text(2));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       throw new CommandException("ERR context must be what SIBLINGS answered");
     }
     call.update(
         call.key(1),
-        (current, nowMillis) -> {
+        (current, _) -> {
           if (current == null) {
             throw CommandException.noSuchKey();
           }
@@ -84,7 +84,7 @@ public final class SiblingCommands {
               ? replaceString(current, call.argument(3))
               : putElements(current, call);
         },
-        (done, out) -> out.ok());
+        (_, out) -> out.ok());
   }
 
   private static Change<Boolean> replaceString(Entry current, byte[] value) {

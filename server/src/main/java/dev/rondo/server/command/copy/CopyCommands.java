@@ -71,7 +71,7 @@ public final class CopyCommands {
     transfer(
         call,
         new KeyTransfer(KeyTransfer.Kind.RENAME, call.key(1), call.key(2), true),
-        done -> ReplyWriter::ok);
+        _ -> ReplyWriter::ok);
   }
 
   private void renameIfAbsent(Invocation call) {

@@ -26,8 +26,7 @@ import org.jspecify.annotations.Nullable;
 record KeyTransfer(Kind kind, Key source, Key target, boolean replace) {
 
   private static final Update<Boolean> RELEASE =
-      Update.ofVersion(
-          (current, nowMillis) -> new Change<>(true, new Change.Release(), Change.PUBLISHED));
+      Update.ofVersion((_, _) -> new Change<>(true, new Change.Release(), Change.PUBLISHED));
 
   enum Kind {
     COPY,
@@ -114,15 +113,14 @@ record KeyTransfer(Kind kind, Key source, Key target, boolean replace) {
   }
 
   private void deleteSource(Transaction.View view, List<KeyEvent> events) {
-    view.update(source, Update.ofVersion((current, nowMillis) -> Change.delete(true).as(events)));
+    view.update(source, Update.ofVersion((_, _) -> Change.delete(true).as(events)));
   }
 
   /** A replaced key counts as new. */
   private void put(Transaction.View view, Change<Boolean> contents) {
     view.update(
         target,
-        Update.ofVersion(
-            (current, nowMillis) -> current == null ? contents : contents.as(KeyEvent.NEW)));
+        Update.ofVersion((current, _) -> current == null ? contents : contents.as(KeyEvent.NEW)));
   }
 
   /**

@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Audit {
   /** Records nothing. */
-  public static final Audit NONE =
-      new Audit(AuditLog.NONE, (command, user) -> {}, (command, user) -> {});
+  public static final Audit NONE = new Audit(AuditLog.NONE, (_, _) -> {}, (_, _) -> {});
 
   private static final Set<String> REPORTED =
       Set.of(

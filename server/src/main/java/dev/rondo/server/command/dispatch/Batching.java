@@ -11,8 +11,8 @@ import java.util.function.IntConsumer;
 public interface Batching {
   /** Runs each command alone on this node. */
   Batching NONE =
-      (batch, requeue) -> {
-        CheckedCommand only = batch.get(0);
+      (batch, _) -> {
+        CheckedCommand only = batch.getFirst();
         only.dispatcher()
             .runHere(only.command(), only.session(), only.consistency(), only.target());
       };

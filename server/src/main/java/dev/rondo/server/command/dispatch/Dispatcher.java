@@ -321,7 +321,7 @@ public final class Dispatcher implements CommandContext {
     Consistency levels =
         now.decide(
             requested,
-            now.dependsOnKeys(requested) ? keys(session, command, any -> true) : List.of());
+            now.dependsOnKeys(requested) ? keys(session, command, _ -> true) : List.of());
     return command.is(ENDS_TRANSACTION)
         ? now.withSerialKeys(levels, session.multi().watched().keys())
         : levels;

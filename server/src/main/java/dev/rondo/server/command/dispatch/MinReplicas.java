@@ -20,7 +20,7 @@ public record MinReplicas(IntSupplier wanted, IntUnaryOperator live) {
   public static final String REFUSAL = "NOREPLICAS Not enough good replicas to write.";
 
   /** No check. */
-  public static final MinReplicas NONE = new MinReplicas(() -> 0, slot -> 1);
+  public static final MinReplicas NONE = new MinReplicas(() -> 0, _ -> 1);
 
   boolean isSet() {
     return wanted.getAsInt() > 0;

@@ -120,7 +120,7 @@ public final class DumpCommands {
         throw CommandException.limit("BUSY node-memory has no room for another large RESTORE");
       }
       // not on the thread for large values: an earlier write of this client may need it
-      call.inTurn(turn -> restoreLarge(call, options, reply));
+      call.inTurn(_ -> restoreLarge(call, options, reply));
       return;
     }
     call.update(
@@ -129,7 +129,7 @@ public final class DumpCommands {
             call,
             options,
             at -> DumpedValue.put(true, checked(() -> payloads.restore(payload)), at)),
-        (done, out) -> reply.writeTo(out));
+        (_, out) -> reply.writeTo(out));
   }
 
   private void restoreLarge(Invocation call, RestoreOptions options, Reply reply) {
@@ -157,7 +157,7 @@ public final class DumpCommands {
 
   private void restoreInSteps(Invocation call, RestoreOptions options) {
     Key key = call.key(1);
-    var unused = Steps.read(call, List.of(key), view -> timeToLive(call, options, view.peek(key)));
+    var _ = Steps.read(call, List.of(key), view -> timeToLive(call, options, view.peek(key)));
     try (LargeRestore restore = new LargeRestore(call.keyspace(), key)) {
       Entry contents = checked(() -> restore.read(payloads, call.argument(3)));
       Update<Boolean> update = change(call, options, at -> Change.adopt(true, contents, at));

@@ -44,7 +44,7 @@ public final class MigrateCommand {
 
   private static final Update<Boolean> DELETE =
       Update.ofExistence(
-          (current, nowMillis) -> current == null ? Change.keep(false) : Change.delete(true));
+          (current, _) -> current == null ? Change.keep(false) : Change.delete(true));
 
   private final RdbPayload payloads = new RdbPayload();
   private final OtherServers servers;
@@ -211,7 +211,7 @@ public final class MigrateCommand {
                   : Completions.orElseOn(
                       LargeCommandException.class,
                       deleted,
-                      refused -> delete(taken, sent, error, number, waits - 1)));
+                      _ -> delete(taken, sent, error, number, waits - 1)));
     }
 
     /** An error after which the target may have some of the keys. */

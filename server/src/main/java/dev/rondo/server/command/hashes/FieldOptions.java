@@ -80,7 +80,7 @@ final class FieldOptions {
         parseOption(in, nowMillis);
       }
     }
-    var unused = block();
+    var _ = block();
     return this;
   }
 

@@ -30,7 +30,7 @@ final class HashWrites {
 
   /** HMSET key field value [field value ...]. */
   static void hmset(Invocation call) {
-    set(call, (added, out) -> out.ok());
+    set(call, (_, out) -> out.ok());
   }
 
   private static void set(Invocation call, BiConsumer<Integer, ReplyWriter> reply) {
@@ -121,7 +121,7 @@ final class HashWrites {
     long old = text == null ? 0 : Numbers.parseLong(text, "ERR hash value is not an integer");
     try {
       return Math.addExact(old, increment);
-    } catch (ArithmeticException e) {
+    } catch (ArithmeticException _) {
       throw new CommandException("ERR increment or decrement would overflow");
     }
   }

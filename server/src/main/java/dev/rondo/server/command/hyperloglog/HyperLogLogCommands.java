@@ -68,7 +68,7 @@ public final class HyperLogLogCommands {
     long maxSparseBytes = hllSparseMaxBytes.getAsLong();
     call.update(
         call.key(1),
-        (current, nowMillis) -> {
+        (current, _) -> {
           HyperLogLog counter = orEmpty(current, maxSparseBytes);
           boolean isChanged = current == null;
           for (int i = 2; i < call.argumentCount(); i++) {
@@ -134,8 +134,8 @@ public final class HyperLogLogCommands {
           }
           boolean makeDense = anyDense;
           return view.update(
-              keys.get(0),
-              (current, nowMillis) -> {
+              keys.getFirst(),
+              (current, _) -> {
                 HyperLogLog target = orEmpty(current, maxSparseBytes);
                 if (makeDense) {
                   target.makeDense();
@@ -144,6 +144,6 @@ public final class HyperLogLogCommands {
                 return Change.updateString(true, current, target.changedBytes()).as(Events.PFADD);
               });
         };
-    call.transact(keys, work, (done, out) -> out.ok());
+    call.transact(keys, work, (_, out) -> out.ok());
   }
 }

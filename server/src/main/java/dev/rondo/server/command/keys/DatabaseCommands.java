@@ -66,13 +66,13 @@ final class DatabaseCommands {
 
   private static void flush(Invocation call, List<Integer> databases) {
     checkFlushOptions(call);
-    call.keyspace().flush(databases, call.answering((Done flushed, ReplyWriter out) -> out.ok()));
+    call.keyspace().flush(databases, call.answering((Done _, ReplyWriter out) -> out.ok()));
   }
 
   /** ASYNC and SYNC are accepted and mean the same: space is always reclaimed in the background. */
   private static void checkFlushOptions(Invocation call) {
     Arguments in = new Arguments(call.arguments(), 1);
-    var unused = in.take("ASYNC") || in.take("SYNC");
+    var _ = in.take("ASYNC") || in.take("SYNC");
     Arguments.require(!in.hasNext());
   }
 
@@ -90,6 +90,6 @@ final class DatabaseCommands {
           view.swap(first, second);
           return true;
         },
-        (done, out) -> out.ok());
+        (_, out) -> out.ok());
   }
 }

@@ -19,11 +19,11 @@ import java.util.function.BiConsumer;
 /** The commands that test whether keys exist, or delete them. */
 final class ExistenceCommands {
   private static final Update<Boolean> IS_THERE =
-      Update.ofVersion((current, nowMillis) ->
+      Update.ofVersion((current, _) ->
           current == null ? Change.keep(false, KeyEvent.MISSED) : Change.keep(true));
 
   private static final Update<Boolean> DELETE =
-      Update.ofExistence((current, nowMillis) -> Change.delete(current != null));
+      Update.ofExistence((current, _) -> Change.delete(current != null));
 
   List<CommandSpec> rows() {
     return List.of(

@@ -96,7 +96,7 @@ final class ExpiryCommands {
   private static void persist(Invocation call) {
     call.update(
         call.key(1),
-        Update.ofVersion((current, nowMillis) ->
+        Update.ofVersion((current, _) ->
             current == null || !current.hasExpiry()
                 ? Change.keep(false)
                 : Change.expire(true, Entry.NO_EXPIRY).as(Events.PERSIST)),

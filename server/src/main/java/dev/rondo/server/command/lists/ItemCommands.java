@@ -34,7 +34,7 @@ final class ItemCommands {
       List<byte[]> values = Arrays.asList(call.arguments()).subList(2, call.argumentCount());
       call.update(
           call.key(1),
-          (current, nowMillis) -> {
+          (current, _) -> {
             ListItems list = ListItems.of(current);
             return onlyPresent && list.isEmpty()
                 ? Change.keep(0)
@@ -84,8 +84,8 @@ final class ItemCommands {
   static void lset(Invocation call) {
     call.update(
         call.key(1),
-        (current, nowMillis) -> set(current, call.argument(2), call.argument(3)),
-        (done, out) -> out.ok());
+        (current, _) -> set(current, call.argument(2), call.argument(3)),
+        (_, out) -> out.ok());
   }
 
   private static Change<Boolean> set(@Nullable Entry current, byte[] index, byte[] value) {
@@ -113,8 +113,7 @@ final class ItemCommands {
     boolean before = new Arguments(call.arguments(), 2).nextIs("BEFORE", "AFTER");
     call.update(
         call.key(1),
-        (current, nowMillis) ->
-            insert(ListItems.of(current), before, call.argument(3), call.argument(4)),
+        (current, _) -> insert(ListItems.of(current), before, call.argument(3), call.argument(4)),
         (size, out) -> out.integer(size));
   }
 
@@ -136,7 +135,7 @@ final class ItemCommands {
     long count = Numbers.parseLong(call.argument(2));
     call.update(
         call.key(1),
-        (current, nowMillis) -> remove(ListItems.of(current), count, call.argument(3)),
+        (current, _) -> remove(ListItems.of(current), count, call.argument(3)),
         (removed, out) -> out.integer(removed));
   }
 
@@ -161,7 +160,7 @@ final class ItemCommands {
     long end = Numbers.parseLong(call.argument(3));
     call.update(
         call.key(1),
-        (current, nowMillis) -> {
+        (current, _) -> {
           ListItems list = ListItems.of(current);
           Ranges.Span span = Ranges.within(start, end, list.size());
           if (current != null
@@ -178,7 +177,7 @@ final class ItemCommands {
               ? Change.keep(true, Events.LTRIM)
               : Change.edit(true, DataType.LIST, edits).as(Events.LTRIM);
         },
-        (done, out) -> out.ok());
+        (_, out) -> out.ok());
   }
 
   /** Writes the few remaining items, instead of a removal for each other item. */
@@ -202,7 +201,7 @@ final class ItemCommands {
           } else if (found.isEmpty()) {
             out.nil();
           } else {
-            out.integer(found.get(0));
+            out.integer(found.getFirst());
           }
         });
   }

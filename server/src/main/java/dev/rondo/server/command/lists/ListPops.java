@@ -59,7 +59,7 @@ public final class ListPops {
       return Optional.empty();
     }
     if (source.equals(target)) {
-      byte[] value = view.update(source, (current, nowMillis) -> rotate(current, fromLeft, toLeft));
+      byte[] value = view.update(source, (current, _) -> rotate(current, fromLeft, toLeft));
       view.happened(source, pushName(toLeft));
       view.happened(source, popName(fromLeft));
       return Optional.of(value);
@@ -69,7 +69,7 @@ public final class ListPops {
     if (!view.update(target, new Insertion(end, value, pushName(toLeft)))) {
       throw CommandException.wrongType();
     }
-    view.update(source, (current, nowMillis) -> pop(current, fromLeft, 1));
+    view.update(source, (current, _) -> pop(current, fromLeft, 1));
     return Optional.of(value);
   }
 
@@ -102,7 +102,7 @@ public final class ListPops {
       long count = counted ? Numbers.parseCount(call.argument(2)) : 1;
       call.update(
           call.key(1),
-          (current, nowMillis) -> popOrNothing(current, left, count),
+          (current, _) -> popOrNothing(current, left, count),
           (taken, out) -> write(taken, counted, out));
     };
   }
@@ -129,7 +129,7 @@ public final class ListPops {
     } else if (counted) {
       writeAll(taken.get(), out);
     } else {
-      out.bulk(taken.get().get(0));
+      out.bulk(taken.get().getFirst());
     }
   }
 
@@ -158,7 +158,7 @@ public final class ListPops {
             (popped, out) -> {
               out.array(2);
               out.bulk(popped.key().bytes());
-              out.bulk(popped.elements().get(0));
+              out.bulk(popped.elements().getFirst());
             });
   }
 

@@ -9,7 +9,7 @@ import java.util.Map;
 @FunctionalInterface
 public interface Broadcast {
   /** For a single node: does nothing. */
-  Broadcast NONE = (kind, channel, message) -> {};
+  Broadcast NONE = (_, _, _) -> {};
 
   /**
    * Sends a message to the other live nodes that may have a subscriber; does not wait, and reports

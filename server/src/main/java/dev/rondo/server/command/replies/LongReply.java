@@ -27,7 +27,7 @@ public interface LongReply {
 
   /** A reply of one item. */
   static LongReply of(Reply whole) {
-    return of(whole, 0, (out, i) -> {});
+    return of(whole, 0, (_, _) -> {});
   }
 
   /** A header followed by {@code count} items, numbered from 0. */

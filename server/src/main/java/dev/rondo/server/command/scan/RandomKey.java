@@ -48,7 +48,7 @@ final class RandomKey {
   }
 
   private void wrapAround() {
-    read(ScanChunk.END, Completions.of(next -> answer(), cause -> call.fail(cause)));
+    read(ScanChunk.END, Completions.of(_ -> answer(), cause -> call.fail(cause)));
   }
 
   private void read(long cursor, Completion<Long> done) {

@@ -134,7 +134,7 @@ public final class ScanCommands {
           }
           return true;
         },
-        call.answering((end, out) -> writeKeys(out, found)));
+        call.answering((_, out) -> writeKeys(out, found)));
   }
 
   private static void oneKey(Invocation call, Key key) {

@@ -112,7 +112,7 @@ final class EvalCommand {
   boolean mayWrite(byte[][] arguments) {
     try {
       return !cache.of(arguments[SCRIPT]).is(Script.Flag.NO_WRITES);
-    } catch (CommandException e) {
+    } catch (CommandException _) {
       return true;
     }
   }
@@ -145,7 +145,7 @@ final class EvalCommand {
     Script script;
     try {
       script = cache.of(arguments[SCRIPT]);
-    } catch (CommandException e) {
+    } catch (CommandException _) {
       return; // the reply names the mistake in its first line
     }
     cache.evaluated(script);
@@ -153,14 +153,14 @@ final class EvalCommand {
 
   /** Keeps the script of an EVALSHA that another node ran from being evicted here as unused. */
   void knownRanElsewhere(byte[][] arguments, Session session, byte[] reply) {
-    var unused = cache.find(Bytes.text(arguments[SCRIPT]));
+    var _ = cache.find(Bytes.text(arguments[SCRIPT]));
   }
 
   /** Compiles a script on a script thread, and returns its SHA-1 if that succeeds. */
   void load(Invocation call) {
     Script script = cache.of(call.argument(2));
     Transaction<String> work =
-        view -> {
+        _ -> {
           ScriptThread scriptThread = scriptThreads.current();
           if (scriptThread == null) {
             throw new IllegalStateException("a script outside of a script thread");

@@ -148,7 +148,7 @@ final class FunctionCommands {
       call.reply(reply);
       return;
     }
-    Transaction<CatalogEdit> work = view -> factory.edit();
+    Transaction<CatalogEdit> work = _ -> factory.edit();
     transactions.transact(
         call.keyspace(),
         List.of(),

@@ -61,7 +61,7 @@ final class LibraryLoader {
   /** Loads a library into an interpreter after another node or thread has loaded it. */
   void prepare(LuaState lua, Library library, Execution execution) {
     if (!lua.hasLibrary(library.id())) {
-      var unused = load(lua, library.id(), LibrarySource.of(library.body()).code(), execution);
+      var _ = load(lua, library.id(), LibrarySource.of(library.body()).code(), execution);
     }
   }
 

@@ -187,7 +187,7 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
         throw refused(spec, ErrorReplies.crossSlot(spec));
       }
       for (Key key : command.keys(session.database())) {
-        if (rights.declared().isEmpty() || key.slot() != rights.declared().get(0).slot()) {
+        if (rights.declared().isEmpty() || key.slot() != rights.declared().getFirst().slot()) {
           throw refused(spec, NOT_LOCAL);
         }
       }

@@ -221,7 +221,7 @@ public final class ScriptingCommands {
 
   private void flush(Invocation call) {
     Arguments in = new Arguments(call.arguments(), 2);
-    var unused = in.take("SYNC") || in.take("ASYNC");
+    var _ = in.take("SYNC") || in.take("ASYNC");
     if (in.hasNext()) {
       throw new CommandException("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
     }

@@ -38,7 +38,7 @@ final class AlgebraCommands {
   static Handler storing(SetAlgebra.Operation operation, KeyEvent event) {
     return call -> {
       List<Key> keys = call.keys();
-      Key target = keys.get(0);
+      Key target = keys.getFirst();
       List<Key> sources = keys.subList(1, keys.size());
       call.transact(
           keys,
@@ -53,7 +53,7 @@ final class AlgebraCommands {
     members.forEach(edits::add);
     return view.update(
         target,
-        Update.ofVersion((current, nowMillis) ->
+        Update.ofVersion((_, _) ->
             members.isEmpty()
                 ? Change.delete(0)
                 : Change.putCollection(members.size(), DataType.SET, edits).as(event)));

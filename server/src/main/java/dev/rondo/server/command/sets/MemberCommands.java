@@ -31,7 +31,7 @@ final class MemberCommands {
   static void sadd(Invocation call) {
     call.update(
         call.key(1),
-        (current, nowMillis) -> {
+        (current, _) -> {
           MapElements members = membersOrNull(current);
           ElementEdits edits = new ElementEdits();
           for (int i = 2; i < call.argumentCount(); i++) {
@@ -48,7 +48,7 @@ final class MemberCommands {
   static void srem(Invocation call) {
     call.update(
         call.key(1),
-        (current, nowMillis) -> {
+        (current, _) -> {
           MapElements members = membersOrNull(current);
           ElementEdits edits = new ElementEdits();
           int removed = 0;
@@ -89,8 +89,7 @@ final class MemberCommands {
       return true;
     }
     ElementEdits removal = new ElementEdits().remove(member);
-    view.update(
-        source, (current, nowMillis) -> Change.edit(true, DataType.SET, removal).as(Events.SREM));
+    view.update(source, (_, _) -> Change.edit(true, DataType.SET, removal).as(Events.SREM));
     return view.update(target, new Insertion(Insertion.Place.SET, member, Events.SADD));
   }
 
@@ -150,7 +149,7 @@ final class MemberCommands {
             ElementScan.writeEmpty(out);
             return;
           }
-          ElementScan scan = ElementScan.of(members, cursor, call.arguments(), place -> true);
+          ElementScan scan = ElementScan.of(members, cursor, call.arguments(), _ -> true);
           scan.writeHeader(out, 1);
           for (int place : scan.places()) {
             out.bulk(members.key(place));

@@ -34,12 +34,12 @@ final class RandomMembers {
     if (call.argumentCount() == 2) {
       call.update(
           call.key(1),
-          (current, nowMillis) -> take(current, 1, seed),
+          (current, _) -> take(current, 1, seed),
           (taken, out) -> {
             if (taken.isEmpty()) {
               out.nil();
             } else {
-              out.bulk(taken.get(0));
+              out.bulk(taken.getFirst());
             }
           });
       return;
@@ -47,7 +47,7 @@ final class RandomMembers {
     long count = Numbers.parseCount(call.argument(2));
     call.update(
         call.key(1),
-        (current, nowMillis) -> take(current, count, seed),
+        (current, _) -> take(current, count, seed),
         (taken, out) -> {
           out.set(taken.size());
           taken.forEach(out::bulk);
@@ -73,7 +73,7 @@ final class RandomMembers {
             if (drawn.isEmpty()) {
               out.nil();
             } else {
-              out.bulk(drawn.get(0));
+              out.bulk(drawn.getFirst());
             }
           });
       return;

@@ -36,7 +36,7 @@ final class SetAlgebra {
             .flatMap(Optional::stream)
             .sorted(Comparator.comparingInt(MapElements::size))
             .toList();
-    MapElements smallest = smallestFirst.get(0);
+    MapElements smallest = smallestFirst.getFirst();
     List<byte[]> common = new ArrayList<>();
     for (int i = 0; i < smallest.size() && common.size() < limit; i++) {
       byte[] member = smallest.key(i);
@@ -62,10 +62,10 @@ final class SetAlgebra {
 
   /** What is in the first set and in none of the others. */
   static List<byte[]> difference(List<Optional<MapElements>> sets) {
-    if (sets.get(0).isEmpty()) {
+    if (sets.getFirst().isEmpty()) {
       return List.of();
     }
-    MapElements first = sets.get(0).get();
+    MapElements first = sets.getFirst().get();
     List<MapElements> others = sets.stream().skip(1).flatMap(Optional::stream).toList();
     List<byte[]> left = new ArrayList<>();
     for (int i = 0; i < first.size(); i++) {

@@ -79,7 +79,7 @@ public final class SortCommands {
                     .withNotes(
                         "For the optional BY/GET keyword. It is marked 'unknown' because the key"
                             + " names derive from the content of the key we sort"))
-            .movableKeys(args -> List.of(SORTED))
+            .movableKeys(_ -> List.of(SORTED))
             .readsUnnamedKeys(SortCommands::optionReadingOtherKeys)
             .since("7.0.0")
             .complexity(COMPLEXITY)
@@ -249,7 +249,7 @@ public final class SortCommands {
     List<byte[]> items = new ArrayList<>(values.size());
     values.forEach(value -> items.add(value.orElseGet(() -> new byte[0])));
     ElementEdits edits = ListItems.EMPTY.pushing(items, false);
-    return Update.ofVersion((current, nowMillis) ->
+    return Update.ofVersion((_, _) ->
         items.isEmpty()
             ? Change.delete(true)
             : Change.putCollection(true, DataType.LIST, edits).as(Events.SORTSTORE));

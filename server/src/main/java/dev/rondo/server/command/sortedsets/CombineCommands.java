@@ -125,7 +125,7 @@ final class CombineCommands {
 
   static List<ScoredMember> intersection(List<ScoreSource> sources, CombineOptions options) {
     List<ScoreSource> ordered = smallestFirst(sources);
-    ScoreSource smallest = ordered.get(0);
+    ScoreSource smallest = ordered.getFirst();
     long most = options.limit() == 0 ? Long.MAX_VALUE : options.limit();
     List<ScoredMember> members = new ArrayList<>();
     for (int place = 0; place < smallest.size() && members.size() < most; place++) {
@@ -154,7 +154,7 @@ final class CombineCommands {
   }
 
   static List<ScoredMember> difference(List<ScoreSource> sources, CombineOptions options) {
-    ScoreSource first = sources.get(0);
+    ScoreSource first = sources.getFirst();
     List<ScoreSource> others = sources.subList(1, sources.size());
     List<ScoredMember> members = new ArrayList<>();
     for (int place = 0; place < first.size(); place++) {

@@ -49,7 +49,7 @@ record CombineOptions(
     for (Arguments in = new Arguments(arguments, firstKey + keys); in.hasNext(); ) {
       if (kind.hasScores() && in.take("WEIGHTS", keys)) {
         Arrays.setAll(
-            weights, i -> Numbers.parseDouble(in.next(), "ERR weight value is not a float"));
+            weights, _ -> Numbers.parseDouble(in.next(), "ERR weight value is not a float"));
       } else if (kind.hasScores() && in.take("AGGREGATE")) {
         aggregate = aggregate(in.nextWord());
       } else if (kind.isShown() && in.take("WITHSCORES")) {

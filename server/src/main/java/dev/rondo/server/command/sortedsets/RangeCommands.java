@@ -76,7 +76,7 @@ final class RangeCommands {
   private static void remove(Invocation call, SortedSetRange range, KeyEvent event) {
     call.update(
         call.key(1),
-        (current, nowMillis) -> {
+        (current, _) -> {
           SortedSet set = SortedSet.of(current);
           RankSpan span = range.in(set);
           return Change.edit(span.length(), DataType.SORTED_SET, set.removing(span)).as(event);

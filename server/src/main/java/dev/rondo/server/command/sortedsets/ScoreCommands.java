@@ -72,7 +72,7 @@ final class ScoreCommands {
   static void zrem(Invocation call) {
     call.update(
         call.key(1),
-        (current, nowMillis) -> {
+        (current, _) -> {
           SortedSet set = SortedSet.of(current);
           ElementEdits edits = new ElementEdits();
           int removed = 0;
@@ -188,7 +188,7 @@ final class ScoreCommands {
             ElementScan.writeEmpty(out);
             return;
           }
-          ElementScan scan = ElementScan.of(elements, cursor, call.arguments(), place -> true);
+          ElementScan scan = ElementScan.of(elements, cursor, call.arguments(), _ -> true);
           scan.writeHeader(out, 2);
           for (int place : scan.places()) {
             out.bulk(elements.key(place));

@@ -146,7 +146,7 @@ public final class SortedSet {
    */
   public static Update<Integer> storing(ElementEdits members, KeyEvent event) {
     int size = members.size();
-    return Update.ofVersion((current, nowMillis) ->
+    return Update.ofVersion((_, _) ->
         size == 0
             ? Change.delete(0)
             : Change.putCollection(size, DataType.SORTED_SET, members).as(event));

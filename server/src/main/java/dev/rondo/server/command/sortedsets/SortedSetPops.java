@@ -47,15 +47,15 @@ public final class SortedSetPops {
       long count = counted ? Numbers.parseCount(call.argument(2)) : 1;
       call.update(
           call.key(1),
-          (current, nowMillis) -> pop(current, lowest, count),
+          (current, _) -> pop(current, lowest, count),
           (taken, out) -> {
             if (counted || taken.isEmpty()) {
               ScoredReplies.write(taken, true, out);
             } else {
               // A single member is not nested in a list of pairs, even in RESP3.
               out.array(2);
-              out.bulk(taken.get(0).member());
-              out.real(taken.get(0).score());
+              out.bulk(taken.getFirst().member());
+              out.real(taken.getFirst().score());
             }
           });
     };
@@ -81,8 +81,8 @@ public final class SortedSetPops {
             (popped, out) -> {
               out.array(3);
               out.bulk(popped.key().bytes());
-              out.bulk(popped.elements().get(0).member());
-              out.real(popped.elements().get(0).score());
+              out.bulk(popped.elements().getFirst().member());
+              out.real(popped.elements().getFirst().score());
             });
   }
 

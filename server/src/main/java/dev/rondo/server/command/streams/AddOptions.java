@@ -76,7 +76,7 @@ record AddOptions(
       }
       trims = true;
       approximate = in.take("~", 1);
-      var unused = approximate || in.take("=", 1);
+      var _ = approximate || in.take("=", 1);
     }
 
     private Trim trim() {

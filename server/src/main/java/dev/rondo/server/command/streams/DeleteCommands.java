@@ -65,7 +65,7 @@ final class DeleteCommands {
   static void xdelex(Invocation call) {
     call.update(
         call.key(1),
-        (current, nowMillis) -> {
+        (current, _) -> {
           StreamView stream = StreamView.of(current);
           Options options = Options.parse(call, 2);
           return stream.exists() ? delete(stream, options) : Change.keep(options.noneFound());
@@ -91,7 +91,7 @@ final class DeleteCommands {
   static void xackdel(Invocation call) {
     call.update(
         call.key(1),
-        (current, nowMillis) -> {
+        (current, _) -> {
           StreamView stream = StreamView.of(current);
           Options options = Options.parse(call, 3);
           if (!stream.exists()) {

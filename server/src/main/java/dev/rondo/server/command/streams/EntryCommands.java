@@ -54,7 +54,7 @@ final class EntryCommands {
     Trim trim = AddOptions.ofTrim(call).trim();
     call.update(
         call.key(1),
-        (current, nowMillis) -> {
+        (current, _) -> {
           StreamEdits edits = new StreamEdits(StreamView.of(current));
           return edits.change(edits.trim(trim));
         },
@@ -68,7 +68,7 @@ final class EntryCommands {
   static void xdel(Invocation call) {
     call.update(
         call.key(1),
-        (current, nowMillis) -> {
+        (current, _) -> {
           StreamView stream = StreamView.of(current);
           if (!stream.exists()) {
             return Change.keep(0);
@@ -131,8 +131,8 @@ final class EntryCommands {
     StreamMetadata asked = new StreamMetadata(id, entriesAdded, maxDeletedId);
     call.update(
         call.key(1),
-        (current, nowMillis) -> setMetadata(StreamView.of(current), asked),
-        (done, out) -> out.ok());
+        (current, _) -> setMetadata(StreamView.of(current), asked),
+        (_, out) -> out.ok());
   }
 
   /**

@@ -28,7 +28,7 @@ final class EntryRemovals {
 
   /** The edits of a group that {@link #release} takes into account. */
   GroupEdits editsOf(GroupView group, StreamEdits edits) {
-    return groups.computeIfAbsent(Bytes.text(group.name()), name -> new GroupEdits(group, edits));
+    return groups.computeIfAbsent(Bytes.text(group.name()), _ -> new GroupEdits(group, edits));
   }
 
   /** Whether this id and all higher ones must stay. */

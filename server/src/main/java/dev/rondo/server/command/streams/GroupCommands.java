@@ -89,7 +89,7 @@ final class GroupCommands {
     byte[] name = call.argument(3);
     call.update(
         call.key(2),
-        (current, nowMillis) -> {
+        (current, _) -> {
           StreamView stream = options.makeStream() ? StreamView.of(current) : streamOf(current);
           requireAtMost(MAX_TO_CREATE, call);
           StreamId id = idOf(call, stream, StreamIds::parse);
@@ -106,14 +106,14 @@ final class GroupCommands {
           edits.publish(Events.XGROUP_CREATE);
           return edits.change(true);
         },
-        (done, out) -> out.ok());
+        (_, out) -> out.ok());
   }
 
   static void setId(Invocation call) {
     Options options = Options.parse(call, false);
     call.update(
         call.key(2),
-        (current, nowMillis) -> {
+        (current, _) -> {
           StreamView stream = streamOf(current);
           GroupView group = groupOf(call, stream);
           requireAtMost(MAX_TO_SET_ID, call);
@@ -123,7 +123,7 @@ final class GroupCommands {
           edits.publish(Events.XGROUP_SETID);
           return edits.change(true);
         },
-        (done, out) -> out.ok());
+        (_, out) -> out.ok());
   }
 
   /** An id, or for {@code $} the stream's last one. */
@@ -137,7 +137,7 @@ final class GroupCommands {
     byte[] name = call.argument(3);
     call.update(
         call.key(2),
-        (current, nowMillis) -> {
+        (current, _) -> {
           StreamView stream = streamOf(current);
           if (stream.group(name) == null) {
             return Change.keep(false);
@@ -176,7 +176,7 @@ final class GroupCommands {
     byte[] consumer = call.argument(4);
     call.update(
         call.key(2),
-        (current, nowMillis) -> {
+        (current, _) -> {
           StreamView stream = streamOf(current);
           GroupView group = groupOf(call, stream);
           if (group.consumer(consumer) == null) {
@@ -219,7 +219,7 @@ final class GroupCommands {
   static void xack(Invocation call) {
     call.update(
         call.key(1),
-        (current, nowMillis) -> {
+        (current, _) -> {
           StreamView stream = StreamView.of(current);
           GroupView group = stream.group(call.argument(2));
           if (group == null) {

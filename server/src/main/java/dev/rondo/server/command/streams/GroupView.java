@@ -135,7 +135,7 @@ final class GroupView {
     if (!elements.hasSiblings()) {
       return ownedSpan(consumer).size();
     }
-    return pending(consumer, StreamId.MIN, StreamId.MAX, Long.MAX_VALUE, any -> true).size();
+    return pending(consumer, StreamId.MIN, StreamId.MAX, Long.MAX_VALUE, _ -> true).size();
   }
 
   /**

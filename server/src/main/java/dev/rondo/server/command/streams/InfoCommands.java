@@ -174,7 +174,7 @@ final class InfoCommands {
 
   private static List<Pending> firstPending(GroupView group, byte @Nullable [] owner, long count) {
     long most = count == 0 ? Long.MAX_VALUE : count;
-    return group.pending(owner, StreamId.MIN, StreamId.MAX, most, any -> true);
+    return group.pending(owner, StreamId.MIN, StreamId.MAX, most, _ -> true);
   }
 
   private static void writeProgress(StreamView stream, StreamGroup state, ReplyWriter out) {

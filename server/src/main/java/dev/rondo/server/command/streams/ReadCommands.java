@@ -187,7 +187,7 @@ final class ReadCommands {
       List<Pending> own =
           from == null
               ? List.of()
-              : group.pending(reader.consumer(), from, StreamId.MAX, most(), any -> true);
+              : group.pending(reader.consumer(), from, StreamId.MAX, most(), _ -> true);
       List<StreamEntry> entries = new ArrayList<>();
       for (Pending pending : own) {
         StreamEntry entry = stream.find(pending.id());

@@ -31,10 +31,10 @@ final class CompareCommands {
   /** DELEX key [IFEQ value | IFNE value | IFDEQ digest | IFDNE digest]. */
   static void delex(Invocation call) {
     if (call.argumentCount() == 2) {
-      delete(call, Update.ofExistence((current, nowMillis) -> Change.delete(current != null)));
+      delete(call, Update.ofExistence((current, _) -> Change.delete(current != null)));
     } else if (call.argumentCount() == 4) {
       Condition condition = Condition.comparison(new Arguments(call.arguments(), 2));
-      delete(call, (current, nowMillis) -> delex(current, condition));
+      delete(call, (current, _) -> delex(current, condition));
     } else {
       throw CommandException.wrongArity(call.spec().name());
     }
@@ -57,7 +57,7 @@ final class CompareCommands {
   /** DELIFEQ key value, a command of Valkey. */
   static void delifeq(Invocation call) {
     Condition condition = new Condition(Condition.Kind.IFEQ, call.argument(2));
-    delete(call, (current, nowMillis) -> deleteIf(condition.holds(current)));
+    delete(call, (current, _) -> deleteIf(condition.holds(current)));
   }
 
   private static Change<Boolean> deleteIf(boolean holds) {

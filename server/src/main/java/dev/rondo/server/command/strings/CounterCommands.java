@@ -42,7 +42,7 @@ final class CounterCommands {
     byte[] increment = call.argument(2);
     call.update(
         call.key(1),
-        (current, nowMillis) -> {
+        (current, _) -> {
           byte[] text = Strings.valueOrNull(current);
           byte[] sum = Numbers.incrementByFloat(text, increment);
           return Change.increment(sum, current, text, sum).as(Events.INCRBYFLOAT);
@@ -51,8 +51,7 @@ final class CounterCommands {
   }
 
   private static void add(Invocation call, long increment) {
-    call.update(
-        call.key(1), (current, nowMillis) -> add(current, increment), CounterCommands::writeSum);
+    call.update(call.key(1), (current, _) -> add(current, increment), CounterCommands::writeSum);
   }
 
   private static Change<Long> add(@Nullable Entry current, long increment) {

@@ -29,8 +29,7 @@ final class GetCommand {
   static void getdel(Invocation call) {
     getAnd(
         call,
-        (current, nowMillis) ->
-            current == null ? missed().deleting() : Change.delete(valueOf(current)));
+        (current, _) -> current == null ? missed().deleting() : Change.delete(valueOf(current)));
   }
 
   /** GETEX key [EX s | PX ms | EXAT s | PXAT ms | PERSIST]. */
@@ -48,7 +47,7 @@ final class GetCommand {
     if (expiry != null) {
       getAndExpire(call, expiry);
     } else if (persist) {
-      getAnd(call, (current, nowMillis) -> persist(current));
+      getAnd(call, (current, _) -> persist(current));
     } else {
       get(call);
     }

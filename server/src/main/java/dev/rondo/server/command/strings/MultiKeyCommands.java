@@ -50,7 +50,7 @@ final class MultiKeyCommands {
           putAll(call, keys, view);
           return true;
         },
-        (done, out) -> out.ok());
+        (_, out) -> out.ok());
   }
 
   /** MSETNX key value [key value ...]. */
@@ -82,7 +82,7 @@ final class MultiKeyCommands {
         keys,
         view -> {
           // an invalid time is an error even if the condition fails
-          long unused = options.expireAtMillis(null, view.nowMillis(), command);
+          long _ = options.expireAtMillis(null, view.nowMillis(), command);
           Condition condition = options.condition();
           boolean holds =
               condition.kind() == Condition.Kind.ALWAYS

@@ -24,7 +24,7 @@ final class SetCommand {
   /** SET key value [options]. */
   static void set(Invocation call) {
     if (call.argumentCount() == 3) {
-      call.update(call.key(1), overwrite(call.argument(2)), (done, out) -> out.ok());
+      call.update(call.key(1), overwrite(call.argument(2)), (_, out) -> out.ok());
       return;
     }
     SetOptions options = SetOptions.ofSet(call);
@@ -55,14 +55,14 @@ final class SetCommand {
     byte[] value = call.argument(2);
     call.update(
         call.key(1),
-        (current, nowMillis) ->
+        (current, _) ->
             Change.putString(Strings.value(current), value).as(namesOf(current, false, true)),
         Strings::writeBulk);
   }
 
   /** Sets a key to this string, regardless of its old type. */
   static Update<Boolean> overwrite(byte[] value) {
-    return Update.ofExistence((current, nowMillis) -> Change.putString(true, value).as(Events.SET));
+    return Update.ofExistence((_, _) -> Change.putString(true, value).as(Events.SET));
   }
 
   /** One key of MSETEX, whose condition was tested. Its events come in another order than SET's. */

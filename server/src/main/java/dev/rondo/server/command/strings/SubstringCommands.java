@@ -38,9 +38,7 @@ final class SubstringCommands {
   void append(Invocation call) {
     byte[] tail = call.argument(2);
     call.update(
-        call.key(1),
-        (current, nowMillis) -> append(current, tail),
-        (length, out) -> out.integer(length));
+        call.key(1), (current, _) -> append(current, tail), (length, out) -> out.integer(length));
   }
 
   private Change<Integer> append(@Nullable Entry current, byte[] tail) {
@@ -61,7 +59,7 @@ final class SubstringCommands {
     byte[] part = call.argument(3);
     call.update(
         call.key(1),
-        (current, nowMillis) -> overwrite(current, offset, part),
+        (current, _) -> overwrite(current, offset, part),
         (length, out) -> out.integer(length));
   }
 

@@ -19,7 +19,7 @@ public final class Command {
           "unknown",
           -1,
           CommandGroup.SERVER,
-          call -> {
+          _ -> {
             throw new IllegalStateException("an unknown command was run");
           });
 
@@ -86,9 +86,9 @@ public final class Command {
   /** The keys that the arguments name; must not be changed. */
   public List<Key> keys(int database) {
     List<Key> known = keys;
-    if (known == null || (!known.isEmpty() && known.get(0).database() != database)) {
+    if (known == null || (!known.isEmpty() && known.getFirst().database() != database)) {
       known = spec.onlyKey() > 0 ? List.of(key(database, spec.onlyKey())) : findKeys(database);
-      firstKey = known.isEmpty() ? null : known.get(0);
+      firstKey = known.isEmpty() ? null : known.getFirst();
       keys = known;
     }
     return known;
@@ -105,7 +105,7 @@ public final class Command {
   public @Nullable Key firstKey(int database) {
     if (spec.onlyKey() == 0) {
       List<Key> all = keys(database);
-      return all.isEmpty() ? null : all.get(0);
+      return all.isEmpty() ? null : all.getFirst();
     }
     Key key = key(database, spec.onlyKey());
     firstKey = key;

@@ -73,18 +73,18 @@ public final class CommandSpec {
   private List<String> tips = List.of();
   private @Nullable Function<byte[][], List<KeyUse>> movableKeys;
   private @Nullable Function<byte[][], KeySpec> actualKeys;
-  private ToIntFunction<byte[][]> otherDatabase = arguments -> OWN_DATABASE_ONLY;
-  private Predicate<byte[][]> idempotent = arguments -> false;
-  private BiPredicate<byte[][], LargeValues> largePayload = (arguments, limits) -> false;
-  private Predicate<byte[][]> mayWrite = arguments -> true;
+  private ToIntFunction<byte[][]> otherDatabase = _ -> OWN_DATABASE_ONLY;
+  private Predicate<byte[][]> idempotent = _ -> false;
+  private BiPredicate<byte[][], LargeValues> largePayload = (_, _) -> false;
+  private Predicate<byte[][]> mayWrite = _ -> true;
   private @Nullable Deprecation deprecation;
   private @Nullable TransactionRunner transactionRunner;
   private @Nullable UnaryOperator<byte[][]> forwarded;
-  private AfterForwarding afterForwarding = (arguments, session, reply) -> {};
-  private Function<byte[][], List<Integer>> secrets = args -> List.of();
+  private AfterForwarding afterForwarding = (_, _, _) -> {};
+  private Function<byte[][], List<Integer>> secrets = _ -> List.of();
   private @Nullable Waiting waiting;
   private @Nullable ChannelSpec channels;
-  private ToIntFunction<byte[][]> receivers = arguments -> 0;
+  private ToIntFunction<byte[][]> receivers = _ -> 0;
   private @Nullable Function<byte[][], Optional<String>> unnamedKeys;
   private @Nullable CommandSpec container;
   private final Map<String, CommandSpec> subcommands = new LinkedHashMap<>();
@@ -109,7 +109,7 @@ public final class CommandSpec {
             name,
             -2,
             group,
-            call -> {
+            _ -> {
               throw new IllegalStateException("a container was invoked: " + name);
             });
     return spec.withoutGroupCategory().with(subcommands);
@@ -138,7 +138,7 @@ public final class CommandSpec {
     sameInEachCall = sameInEachCall(keys, Math.abs(arity));
     if (sameInEachCall != null) {
       samePositions = sameInEachCall.stream().map(KeyUse::position).toList();
-      onlyKey = samePositions.size() == 1 ? samePositions.get(0) : 0;
+      onlyKey = samePositions.size() == 1 ? samePositions.getFirst() : 0;
     }
     if (!KeyRange.of(keys).isComplete()) {
       flags(CommandFlag.MOVABLEKEYS);
@@ -218,7 +218,7 @@ public final class CommandSpec {
    * that of the retry, so DEL may then count 0.
    */
   public CommandSpec idempotent() {
-    return idempotentWhen(arguments -> true);
+    return idempotentWhen(_ -> true);
   }
 
   /** As {@link #idempotent()}, but only for calls that meet the condition. */

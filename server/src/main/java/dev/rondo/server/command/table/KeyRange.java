@@ -19,9 +19,9 @@ public record KeyRange(int first, int last, int step, boolean isComplete) {
   /** Merges key specifications into one range, as far as they are adjacent. */
   public static KeyRange of(List<KeySpec> specs) {
     if (specs.size() == 1
-        && specs.get(0).begin() instanceof Index begin
-        && specs.get(0).find() instanceof Range range) {
-      boolean isComplete = !specs.get(0).is("incomplete") && range.limit() <= 1;
+        && specs.getFirst().begin() instanceof Index begin
+        && specs.getFirst().find() instanceof Range range) {
+      boolean isComplete = !specs.getFirst().is("incomplete") && range.limit() <= 1;
       return new KeyRange(begin.position(), end(begin, range), range.step(), isComplete);
     }
     KeyRange all = NONE;

@@ -54,8 +54,7 @@ public record Popped<T>(Key key, List<T> elements) {
       Pop<T> pop,
       BiConsumer<List<T>, ReplyWriter> elements) {
     Arguments in = new Arguments(call.arguments(), at);
-    var unused =
-        in.next(Numbers.parseAtLeast(1, in.next(), "ERR numkeys should be greater than 0"));
+    var _ = in.next(Numbers.parseAtLeast(1, in.next(), "ERR numkeys should be greater than 0"));
     boolean first = in.nextIs(firstEnd, lastEnd);
     long count =
         in.take("COUNT")
@@ -81,8 +80,7 @@ public record Popped<T>(Key key, List<T> elements) {
         view -> {
           for (Key key : keys) {
             if (view.read(key) != null) {
-              List<T> taken =
-                  view.update(key, (current, nowMillis) -> pop.from(current, first, count));
+              List<T> taken = view.update(key, (current, _) -> pop.from(current, first, count));
               return Optional.of(new Popped<>(key, taken));
             }
           }

@@ -47,7 +47,7 @@ public final class WaitTimeout {
    * @throws CommandException as {@link #millis} does
    */
   public static void check(byte[] argument) {
-    long unused = millis(argument);
+    long _ = millis(argument);
   }
 
   /** Validates the timeout, which is the last argument, and returns the keys before it. */

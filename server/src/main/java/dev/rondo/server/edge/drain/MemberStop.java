@@ -19,7 +19,7 @@ public record MemberStop(Node node, Scheduler scheduler) {
 
   /** See {@link Drain.Successors#announceStop}. */
   public boolean announce(long noticeMillis) {
-    var unused = scheduler.schedule(0, node::announceStop);
+    var _ = scheduler.schedule(0, node::announceStop);
     boolean hasSuccessor =
         node.members().live().stream()
             .anyMatch(
@@ -38,7 +38,7 @@ public record MemberStop(Node node, Scheduler scheduler) {
   /** Blocks the stopping thread until a timer has run the task that it is given. */
   private static void awaitTimers(Function<Runnable, Scheduler.Timer> start) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
-    var unused = start.apply(() -> done.complete(true));
+    var _ = start.apply(() -> done.complete(true));
     done.completeOnTimeout(false, MAX_HANDOVER_SECONDS, TimeUnit.SECONDS).join();
   }
 }

@@ -63,7 +63,7 @@ public record BindAddress(String host, boolean optional) {
         continue;
       }
       try {
-        bound.add(binder.bind(address.host(), bound.isEmpty() ? port : bound.get(0).getPort()));
+        bound.add(binder.bind(address.host(), bound.isEmpty() ? port : bound.getFirst().getPort()));
       } catch (BindException e) {
         if (!address.optional()) {
           throw e;
@@ -74,7 +74,7 @@ public record BindAddress(String host, boolean optional) {
     if (bound.isEmpty()) {
       throw new BindException("cannot listen on port " + port + " of any address of 'bind'");
     }
-    return bound.get(0);
+    return bound.getFirst();
   }
 
   /** Whether this is all addresses of a protocol. */

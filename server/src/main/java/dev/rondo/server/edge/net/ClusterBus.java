@@ -36,7 +36,7 @@ public final class ClusterBus implements AutoCloseable {
       throws BindException {
     this.listener = new BusListener(loops.group(), loops.gossip(), loops.balancer());
     try {
-      var unused = BindAddress.bindAll(hosts, port, listener::bind);
+      var _ = BindAddress.bindAll(hosts, port, listener::bind);
     } catch (BindException e) {
       listener.close();
       throw e;

@@ -215,7 +215,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
   }
 
   private void closeChannel() {
-    ChannelFuture unused = channel.close();
+    ChannelFuture _ = channel.close();
   }
 
   // The session's view.

@@ -197,7 +197,7 @@ final class ConnectionOutput {
           sendDelayed();
           if (!delayed.isEmpty()) {
             Runnable resume = ConnectionOutput.this::sendDelayed;
-            var unused = next.invalidations().thenRun(() -> connection.executeLater(resume));
+            var _ = next.invalidations().thenRun(() -> connection.executeLater(resume));
           }
           // Delayed invalidations count too, or clients that write each other's keys deadlock.
           countAsSent(own);
@@ -355,7 +355,7 @@ final class ConnectionOutput {
    * client does not expect the close and may still be sending.
    */
   void finish() {
-    closing = sent -> LingeringClose.begin(channel);
+    closing = _ -> LingeringClose.begin(channel);
     closeAfterReplies();
   }
 

@@ -72,7 +72,7 @@ public final class EventLoops implements AutoCloseable {
     this.balancer = new LoopBalancer(group);
     if (count > 1) {
       LoopLoads loads = new LoopLoads(group, nanoClock);
-      var unused =
+      var _ =
           gossip.scheduleWithFixedDelay(
               () -> {
                 balancer.sample(loads.sinceLastCall(), busyLoad.getAsDouble());
@@ -124,7 +124,7 @@ public final class EventLoops implements AutoCloseable {
   /** Ends the threads; their connections must be closed before. */
   @Override
   public void close() {
-    var unused = gossip.shutdownGracefully(0, MAX_QUIET_SECONDS, TimeUnit.SECONDS);
+    var _ = gossip.shutdownGracefully(0, MAX_QUIET_SECONDS, TimeUnit.SECONDS);
     group.shutdownGracefully(0, MAX_QUIET_SECONDS, TimeUnit.SECONDS).syncUninterruptibly();
     gossip.terminationFuture().syncUninterruptibly();
   }

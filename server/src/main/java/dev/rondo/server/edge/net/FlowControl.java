@@ -228,7 +228,7 @@ final class FlowControl {
 
   /** The connection may have moved to another event loop when the time is over. */
   private void schedule(Runnable check, long millis) {
-    var unused =
+    var _ =
         channel
             .eventLoop()
             .schedule(() -> session.connection().execute(check), millis, TimeUnit.MILLISECONDS);

@@ -33,13 +33,13 @@ final class LingeringClose extends ChannelInboundHandlerAdapter {
     if (!(channel instanceof DuplexChannel socket)
         || !socket.isActive()
         || socket.isInputShutdown()) {
-      ChannelFuture unused = channel.close();
+      ChannelFuture _ = channel.close();
     } else if (socket.pipeline().get(LingeringClose.class) == null) {
       socket.pipeline().addFirst(new LingeringClose());
       SslHandler tls = socket.pipeline().get(SslHandler.class);
       ChannelFuture sent = tls == null ? socket.newSucceededFuture() : tls.closeOutbound();
-      sent.addListener(done -> {
-        ChannelFuture unused = socket.shutdownOutput();
+      sent.addListener(_ -> {
+        ChannelFuture _ = socket.shutdownOutput();
       });
       socket.read();
     }
@@ -53,10 +53,10 @@ final class LingeringClose extends ChannelInboundHandlerAdapter {
   private void closeIfSilent(ChannelHandlerContext ctx) {
     if (hasRead) {
       hasRead = false;
-      var unused =
+      var _ =
           ctx.executor().schedule(() -> closeIfSilent(ctx), SILENCE_MILLIS, TimeUnit.MILLISECONDS);
     } else {
-      ChannelFuture unused = ctx.channel().close();
+      ChannelFuture _ = ctx.channel().close();
     }
   }
 
@@ -74,7 +74,7 @@ final class LingeringClose extends ChannelInboundHandlerAdapter {
   @Override
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
     if (event == ChannelInputShutdownEvent.INSTANCE) {
-      ChannelFuture unused = ctx.close();
+      ChannelFuture _ = ctx.close();
     }
   }
 }

@@ -151,12 +151,12 @@ public final class Listener implements AutoCloseable {
     KeepAlive.configure(channel, keepAliveSeconds.getAsInt());
     context.traffic().connected();
     Connection connection = new Connection(context, channel, balancer, this::clientLoop, isDirect);
-    var unused =
+    var _ =
         certifiedName.thenAccept(
             name -> connection.runOrClose(() -> context.certified(connection.session(), name)));
     channel.pipeline().addLast(connection);
     connections.put(channel, connection);
-    channel.closeFuture().addListener(closed -> connections.remove(channel));
+    channel.closeFuture().addListener(_ -> connections.remove(channel));
     if (isFinishing) { // accepted before the stop began, but too late to be seen by it
       connection.closeNow();
     }
@@ -173,7 +173,7 @@ public final class Listener implements AutoCloseable {
 
   static void refuse(Channel channel, @Nullable Tls tls, String error) {
     if (tls != null) {
-      ChannelFuture unused = channel.close(); // a handshake is not worth it
+      ChannelFuture _ = channel.close(); // a handshake is not worth it
       return;
     }
     byte[] reply = ("-" + error + "\r\n").getBytes(StandardCharsets.US_ASCII);

@@ -87,14 +87,14 @@ public record NodeAddresses(
    * Any further address may be a public one, for clients only.
    */
   static List<BindAddress> ofBus(List<BindAddress> bound, String announced) {
-    if (bound.size() == 1 || bound.get(0).isWildcard()) {
+    if (bound.size() == 1 || bound.getFirst().isWildcard()) {
       return bound;
     }
     List<InetAddress> told = resolve(announced).toList();
     List<BindAddress> chosen =
         bound.stream()
             .filter(each ->
-                each.equals(bound.get(0))
+                each.equals(bound.getFirst())
                     || isLoopback(each.host())
                     || resolve(each.host()).anyMatch(told::contains))
             .toList();
@@ -122,7 +122,7 @@ public record NodeAddresses(
    */
   private static String among(List<BindAddress> bound, List<NodeAddress> seeds) {
     List<InetAddress> known = seeds.stream().flatMap(seed -> resolve(seed.host())).toList();
-    if (bound.get(0).isWildcard()) {
+    if (bound.getFirst().isWildcard()) {
       return ofThisMachine(known);
     }
     boolean isLocalCluster =
@@ -139,7 +139,7 @@ public record NodeAddresses(
     return usable.stream()
         .filter(host -> resolve(host).anyMatch(known::contains))
         .findFirst()
-        .orElse(usable.isEmpty() ? bound.get(0).host() : usable.get(0));
+        .orElse(usable.isEmpty() ? bound.getFirst().host() : usable.getFirst());
   }
 
   private static boolean isLoopback(String host) {

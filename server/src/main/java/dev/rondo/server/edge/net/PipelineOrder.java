@@ -247,7 +247,7 @@ public final class PipelineOrder {
     if (keys.size() != 1 || spec.transactionRunner() != null) {
       return atomic(keys, spec.changesData());
     }
-    Key key = keys.get(0);
+    Key key = keys.getFirst();
     return present == Mode.STRICT
         ? BARRIER
         : new InFlightCommand(key.slot(), spec.changesData(), key, followsEarlierWrites(spec));
@@ -259,7 +259,7 @@ public final class PipelineOrder {
     }
     boolean isOfSlot = inCluster && present == Mode.SLOT && !Key.areCrossSlot(keys);
     return new InFlightCommand(
-        isOfSlot ? keys.get(0).slot() : Lanes.ALL_SLOTS, writes, null, false);
+        isOfSlot ? keys.getFirst().slot() : Lanes.ALL_SLOTS, writes, null, false);
   }
 
   /** The keys of a command; none for a barrier. */

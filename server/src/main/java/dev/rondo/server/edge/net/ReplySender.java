@@ -103,7 +103,7 @@ final class ReplySender {
         break;
       }
       sent += piece.readableBytes();
-      ChannelFuture unused = channel.write(piece, channel.voidPromise());
+      ChannelFuture _ = channel.write(piece, channel.voidPromise());
     }
     session.activity().countOutput(sent);
     context.traffic().sent(session.connection().eventLoop(), sent);
@@ -119,7 +119,7 @@ final class ReplySender {
         .writeAndFlush(Unpooled.EMPTY_BUFFER)
         .addListener(
             // in a later task, because the channel still counts the bytes that it has just sent
-            sent ->
+            _ ->
                 session
                     .connection()
                     .executeLater(() -> {

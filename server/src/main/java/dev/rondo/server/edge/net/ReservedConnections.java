@@ -47,7 +47,7 @@ final class ReservedConnections {
         .ifPresent(oldest -> oldest.channel.eventLoop().execute(oldest::refuse));
     channel
         .closeFuture()
-        .addListener(closed -> {
+        .addListener(_ -> {
           timeout.cancel(false);
           applicant.refuse();
           remove(admitted, channel);
@@ -92,7 +92,7 @@ final class ReservedConnections {
           decide(admit);
           displace(admitted, channel, MAX_ADMITTED)
               .ifPresent(oldest -> {
-                var unused = oldest.close();
+                var _ = oldest.close();
               });
           context.pipeline().remove(this);
         } else {
@@ -104,7 +104,7 @@ final class ReservedConnections {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       LOG.debug("a connection beyond maxclients broke: {}", cause.toString());
-      var unused = channel.close();
+      var _ = channel.close();
     }
 
     void refuse() {

@@ -80,7 +80,7 @@ final class SentinelConnection extends ByteToMessageDecoder implements RequestSi
 
   private void send() {
     for (ByteBuf piece = out.buffer().poll(); piece != null; piece = out.buffer().poll()) {
-      ChannelFuture unused = channel.write(piece);
+      ChannelFuture _ = channel.write(piece);
     }
     channel.flush();
     if (!channel.isWritable()) {
@@ -95,7 +95,7 @@ final class SentinelConnection extends ByteToMessageDecoder implements RequestSi
 
   private void closeNow() {
     isClosing = true;
-    ChannelFuture unused = channel.close();
+    ChannelFuture _ = channel.close();
   }
 
   @Override

@@ -71,10 +71,10 @@ public final class SentinelListener {
       Listener.refuse(channel, tls, Listener.TOO_MANY);
       return;
     }
-    channel.closeFuture().addListener(closed -> limit.sentinelDisconnected());
+    channel.closeFuture().addListener(_ -> limit.sentinelDisconnected());
     KeepAlive.configure(channel, keepAliveSeconds.getAsInt());
     if (tls != null) {
-      tls.acceptClient(channel, user -> {});
+      tls.acceptClient(channel, _ -> {});
     }
     SentinelConnection connection =
         new SentinelConnection(
@@ -83,9 +83,9 @@ public final class SentinelListener {
                 Addresses.host(channel.remoteAddress()), Addresses.host(channel.localAddress())));
     channel.pipeline().addLast(connection);
     connections.put(channel, connection);
-    channel.closeFuture().addListener(closed -> connections.remove(channel));
+    channel.closeFuture().addListener(_ -> connections.remove(channel));
     if (!isOpen) { // it was accepted just before the port closed
-      ChannelFuture unused = channel.close();
+      ChannelFuture _ = channel.close();
     }
   }
 
@@ -99,7 +99,7 @@ public final class SentinelListener {
     isOpen = false;
     sockets.close();
     for (Channel channel : connections.keySet()) {
-      ChannelFuture unused = channel.close();
+      ChannelFuture _ = channel.close();
     }
   }
 }

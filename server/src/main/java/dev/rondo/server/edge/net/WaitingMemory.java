@@ -62,8 +62,7 @@ public final class WaitingMemory implements HeapUse {
   @Override
   public void end(byte[] array) {
     Integer left =
-        arrays.computeIfPresent(
-            new Identity(array), (identity, uses) -> uses == 1 ? null : uses - 1);
+        arrays.computeIfPresent(new Identity(array), (_, uses) -> uses == 1 ? null : uses - 1);
     if (left == null) {
       heldBytes.addAndGet(-array.length);
     }

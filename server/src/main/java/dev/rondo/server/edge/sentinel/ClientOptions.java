@@ -112,7 +112,7 @@ final class ClientOptions {
       }
       case "no-evict" -> {
         request.requireSubcommandSize(3);
-        var unused = new Arguments(request.allBytes(), 2).nextIs("ON", "OFF");
+        var _ = new Arguments(request.allBytes(), 2).nextIs("ON", "OFF");
       }
       case "reply" -> {
         request.requireSubcommandSize(3);

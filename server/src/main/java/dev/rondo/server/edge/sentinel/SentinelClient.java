@@ -66,7 +66,7 @@ public final class SentinelClient {
       out.error(Bytes.of(ErrorReplies.textOf(e)));
     }
     if (options.dropsReply() && !command.endsWith("subscribe")) {
-      var unused = out.buffer().takeBytes();
+      var _ = out.buffer().takeBytes();
     }
     return !command.equals("quit");
   }

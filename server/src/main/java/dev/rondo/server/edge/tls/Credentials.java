@@ -20,7 +20,7 @@ record Credentials(List<X509Certificate> chain, PrivateKey key) {
   }
 
   X509Certificate certificate() {
-    return chain.get(0);
+    return chain.getFirst();
   }
 
   /** Whether the private key matches the certificate; checked with a test signature. */
@@ -35,7 +35,7 @@ record Credentials(List<X509Certificate> chain, PrivateKey key) {
       signature.initVerify(certified);
       signature.update(text);
       return signature.verify(signed);
-    } catch (GeneralSecurityException e) {
+    } catch (GeneralSecurityException _) {
       return false; // a key of another kind, or of another length
     }
   }

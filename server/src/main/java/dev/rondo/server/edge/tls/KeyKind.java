@@ -38,7 +38,7 @@ enum KeyKind {
         case "1.3.132.0.35", "secp521r1" -> LONG_CURVE;
         default -> UNSUPPORTED;
       };
-    } catch (GeneralSecurityException e) {
+    } catch (GeneralSecurityException _) {
       return UNSUPPORTED; // a curve without a name
     }
   }

@@ -52,7 +52,7 @@ final class PacedHandshake extends ChannelInboundHandlerAdapter {
       holdsEndOfInput = true; // requests may follow the handshake's last message
       queue.add(step, true);
     } else {
-      var unused = ctx.close(); // the client has given up
+      var _ = ctx.close(); // the client has given up
     }
   }
 

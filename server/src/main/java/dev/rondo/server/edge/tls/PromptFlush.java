@@ -17,7 +17,7 @@ final class PromptFlush extends ChannelOutboundHandlerAdapter {
   @Override
   public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
     unflushedBytes += message instanceof ByteBuf bytes ? bytes.readableBytes() : 0;
-    var unused = ctx.write(message, promise);
+    var _ = ctx.write(message, promise);
     if (unflushedBytes >= MAX_BYTES) {
       flush(ctx);
     }

@@ -121,7 +121,7 @@ public final class Tls implements AutoCloseable {
     try {
       TlsFiles files = TlsFiles.read(config);
       Tls tls = new Tls(config, clock, files, TlsContexts.of(config, files));
-      READ_AGAIN.forEach(setting -> config.onChange(setting, changed -> tls.readAgain(setting)));
+      READ_AGAIN.forEach(setting -> config.onChange(setting, _ -> tls.readAgain(setting)));
       tls.warnOfExpiry();
       return tls;
     } catch (IOException e) {
@@ -133,7 +133,7 @@ public final class Tls implements AutoCloseable {
 
   /** Starts watching the files. */
   public void start() {
-    var unused =
+    var _ =
         thread.scheduleWithFixedDelay(this::check, CHECK_SECONDS, CHECK_SECONDS, TimeUnit.SECONDS);
   }
 
@@ -251,7 +251,7 @@ public final class Tls implements AutoCloseable {
     // unlike a task that is executed, a scheduled one lets the loop read its sockets first
     return new HandshakeQueue(
         turn -> {
-          var unused = loop.schedule(turn, 0, TimeUnit.SECONDS);
+          var _ = loop.schedule(turn, 0, TimeUnit.SECONDS);
         },
         thread);
   }

@@ -113,7 +113,7 @@ public record TlsContexts(
     if (chain.isEmpty()) {
       throw new IOException(certificateSetting + ": the file has no certificate");
     }
-    if (KeyKind.of(chain.get(0)) == KeyKind.UNSUPPORTED) {
+    if (KeyKind.of(chain.getFirst()) == KeyKind.UNSUPPORTED) {
       throw new IOException(
           certificateSetting
               + ": its kind of key is not supported; RSA, P-256, P-384, P-521, Ed25519 and Ed448 are");

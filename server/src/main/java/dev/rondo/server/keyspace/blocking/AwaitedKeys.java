@@ -82,7 +82,7 @@ public final class AwaitedKeys implements PutListener {
     synchronized (this) {
       fits = open < MAX_QUESTIONS;
       if (fits) {
-        questions.computeIfAbsent(waitTarget, absent -> new HashSet<>()).add(question);
+        questions.computeIfAbsent(waitTarget, _ -> new HashSet<>()).add(question);
         open++;
         listening = true;
         question.timer =

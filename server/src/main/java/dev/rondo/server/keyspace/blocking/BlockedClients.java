@@ -54,7 +54,7 @@ public final class BlockedClients implements Blocking, PutListener {
   private final Scheduler scheduler;
   private final LongSupplier nanoClock;
   private final long repeatMillis;
-  private volatile Consumer<WaitTarget> whenAwaited = waitTarget -> {};
+  private volatile Consumer<WaitTarget> whenAwaited = _ -> {};
 
   @GuardedBy("this")
   private final Map<WaitTarget, ClientQueues> queues = new HashMap<>();
@@ -136,8 +136,7 @@ public final class BlockedClients implements Blocking, PutListener {
   private boolean join(BlockedClient client) {
     boolean behind = false;
     for (WaitTarget waitTarget : client.waitTargets) {
-      ClientQueue queue =
-          queues.computeIfAbsent(waitTarget, absent -> new ClientQueues()).of(client);
+      ClientQueue queue = queues.computeIfAbsent(waitTarget, _ -> new ClientQueues()).of(client);
       behind |= queue.isBeingServed();
       queue.join(client);
       client.queues.add(queue);
@@ -258,7 +257,7 @@ public final class BlockedClients implements Blocking, PutListener {
     for (WaitTarget waitTarget : client.waitTargets) {
       queues.computeIfPresent(
           waitTarget,
-          (left, ofPlace) -> {
+          (_, ofPlace) -> {
             ofPlace.leave(client);
             return ofPlace.isEmpty() ? null : ofPlace;
           });

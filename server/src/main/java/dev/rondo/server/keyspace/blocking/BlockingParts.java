@@ -36,7 +36,7 @@ final class BlockingParts {
         runs.add(new HashSet<>());
         slot = next;
       }
-      runs.get(runs.size() - 1).add(use.position());
+      runs.getLast().add(use.position());
     }
     return runs.size() <= 1
         ? List.of(command)

@@ -10,14 +10,14 @@ final class ClientQueues {
 
   /** The queue of a client; its own one if it never waits behind others. */
   ClientQueue of(BlockedClient client) {
-    return queues.computeIfAbsent(name(client), absent -> new ClientQueue());
+    return queues.computeIfAbsent(name(client), _ -> new ClientQueue());
   }
 
   /** Removes a client. */
   void leave(BlockedClient client) {
     queues.computeIfPresent(
         name(client),
-        (name, queue) -> {
+        (_, queue) -> {
           queue.leave(client);
           return queue.isEmpty() ? null : queue;
         });

@@ -97,7 +97,7 @@ final class ClusterExpiryPublisher implements ExpiryPublisher {
       Expiry expiry = new Expiry(key, ended);
       boolean isDone = ofOthers.offer(expiry);
       while (!isDone) { // the oldest is the most likely to be published
-        isDone = ofOthers.takeWhile(oldest -> true, 1).isEmpty() || ofOthers.offer(expiry);
+        isDone = ofOthers.takeWhile(_ -> true, 1).isEmpty() || ofOthers.offer(expiry);
       }
       return false;
     }

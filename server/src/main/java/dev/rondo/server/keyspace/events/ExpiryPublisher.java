@@ -7,7 +7,7 @@ import dev.rondo.storage.key.Key;
 @FunctionalInterface
 public interface ExpiryPublisher {
   /** For a single node. */
-  ExpiryPublisher ALONE = (key, ended) -> true;
+  ExpiryPublisher ALONE = (_, _) -> true;
 
   /**
    * Whether to publish the expiry of an entry; asked once for each expiry that this node notices.

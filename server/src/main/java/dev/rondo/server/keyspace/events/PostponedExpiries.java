@@ -75,7 +75,7 @@ final class PostponedExpiries {
                   publish.accept(event.key(), event.ended());
                 }
               },
-              unreadable -> publish.accept(event.key(), event.ended())));
+              _ -> publish.accept(event.key(), event.ended())));
     }
   }
 

@@ -4,7 +4,7 @@ package dev.rondo.server.keyspace.events;
 @FunctionalInterface
 public interface RemoteSubscribers {
   /** For a single node. */
-  RemoteSubscribers NONE = notification -> {};
+  RemoteSubscribers NONE = _ -> {};
 
   /** Sends a notification to the live nodes that may have a subscriber; does not wait. */
   void send(KeyNotification notification);

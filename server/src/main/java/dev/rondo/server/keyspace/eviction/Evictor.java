@@ -333,13 +333,13 @@ final class Evictor {
   void commit() {
     if (hasUncommitted) {
       hasUncommitted = false;
-      var unused = store.commit(failure -> {});
+      var _ = store.commit(_ -> {});
     }
   }
 
   /** Deletes a key, unless it was written since it was chosen. */
   private static Update<Boolean> deletion(Candidate candidate) {
-    return Update.ofVersion((current, nowMillis) ->
+    return Update.ofVersion((current, _) ->
         current != null && candidate.isVersionOf(current)
             ? new Change<>(true, new Change.Delete(true)).as(KeyEvent.EVICTED)
             : Change.keep(false));

@@ -120,7 +120,7 @@ final class Search {
   List<Candidate> chosen(int samples) {
     Map<Order, List<Candidate>> byOrder = new EnumMap<>(Order.class);
     for (Candidate candidate : candidates.values()) {
-      byOrder.computeIfAbsent(candidate.order(), order -> new ArrayList<>()).add(candidate);
+      byOrder.computeIfAbsent(candidate.order(), _ -> new ArrayList<>()).add(candidate);
     }
     List<Candidate> chosen = new ArrayList<>();
     List<Candidate> largest = List.of();

@@ -58,8 +58,8 @@ public final class ExpiredFields {
       return;
     }
     CompletableFuture<Boolean> ended = new CompletableFuture<>();
-    var unused =
-        ended.whenComplete((removed, failure) -> {
+    var _ =
+        ended.whenComplete((_, failure) -> {
           writes.release();
           if (failure == null) {
             removeNext();
@@ -74,6 +74,6 @@ public final class ExpiredFields {
           keyspace.updateUnderLease(key, HashCommands::removeExpiredFields, done);
           return true;
         },
-        Completions.of(started -> {}, ended::completeExceptionally));
+        Completions.of(_ -> {}, ended::completeExceptionally));
   }
 }

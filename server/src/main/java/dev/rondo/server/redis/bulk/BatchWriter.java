@@ -129,8 +129,8 @@ public final class BatchWriter {
     List<Request> again = List.copyOf(failed);
     failed.clear();
     failure = null;
-    if (again.get(0).lostConnections == MAX_LARGE_ATTEMPTS) {
-      complete(again.get(0), new RedisValue.Failure("ERR " + cause.getMessage()));
+    if (again.getFirst().lostConnections == MAX_LARGE_ATTEMPTS) {
+      complete(again.getFirst(), new RedisValue.Failure("ERR " + cause.getMessage()));
       return;
     }
     retries.afterFailure(cause);

@@ -32,7 +32,7 @@ public final class LuaLibrary {
    * @throws IllegalStateException with the reason why scripts cannot run
    */
   public static void load() {
-    var unused = prelude();
+    var _ = prelude();
   }
 
   /** The source of the sandbox, once the library is {@linkplain #load loaded}. */

@@ -133,10 +133,10 @@ final class StructLibrary {
   }
 
   private static int previousSize(List<LuaData> values) {
-    if (values.isEmpty() || !(values.get(values.size() - 1) instanceof Num number)) {
+    if (values.isEmpty() || !(values.getLast() instanceof Num number)) {
       throw LuaFailure.of("format 'c0' needs a previous size");
     }
-    values.remove(values.size() - 1);
+    values.removeLast();
     return (int) Math.min(number.value(), Integer.MAX_VALUE);
   }
 

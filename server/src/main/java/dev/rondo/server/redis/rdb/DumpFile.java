@@ -135,13 +135,13 @@ public final class DumpFile {
 
   private Map<Integer, Long> count(int footerBytes) throws IOException {
     try (InputStream in = records()) {
-      DumpInput input = new DumpInput(in, size, bytes -> {});
+      DumpInput input = new DumpInput(in, size, _ -> {});
       Map<Integer, Long> counted = new DumpRecords(input, version).count();
       if (HEADER_BYTES + input.position() + footerBytes != size) {
         throw damaged("its records end before the file does");
       }
       return counted;
-    } catch (BadPayloadException e) {
+    } catch (BadPayloadException _) {
       throw damaged("a record is invalid");
     } catch (UnsupportedRdbTypeException e) {
       throw unreadable(e);
@@ -157,11 +157,11 @@ public final class DumpFile {
           public void key(Key key, byte[] payload, long expireAtMillis) throws IOException {
             try {
               if (payload[0] == RdbType.STRING) {
-                var unused = payloads.restore(payload);
+                var _ = payloads.restore(payload);
               } else if (payload[0] != RdbType.MODULE && payload[0] != RdbType.ARRAY) {
-                payloads.restoreInParts(payload, part -> {});
+                payloads.restoreInParts(payload, _ -> {});
               }
-            } catch (BadPayloadException e) {
+            } catch (BadPayloadException _) {
               throw damaged("the value of " + key + " is invalid");
             }
           }
@@ -169,7 +169,7 @@ public final class DumpFile {
           @Override
           public void functions(byte[] payload) {}
         },
-        bytes -> {});
+        _ -> {});
   }
 
   private InputStream records() throws IOException {

@@ -98,8 +98,8 @@ final class DumpRecords {
   Map<Integer, Long> count() throws IOException {
     Map<Integer, Long> sizes = new TreeMap<>();
     read(
-        library -> {},
-        (key, type, expireAtMillis) -> {
+        _ -> {},
+        (key, type, _) -> {
           skipValue(type);
           sizes.merge(key.database(), 1L, Long::sum);
         });

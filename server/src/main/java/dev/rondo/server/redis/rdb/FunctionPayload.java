@@ -51,7 +51,7 @@ public final class FunctionPayload {
   private static byte[] library(RdbReader reader) {
     try {
       return reader.readString();
-    } catch (BadPayloadException e) {
+    } catch (BadPayloadException _) {
       throw BadPayloadException.brokenLibrary();
     }
   }

@@ -307,7 +307,7 @@ final class RdbCollections {
   private static long whole(byte[] text) {
     try {
       return Numbers.parseLong(text);
-    } catch (InvalidValueException e) {
+    } catch (InvalidValueException _) {
       throw BadPayloadException.dataFormat();
     }
   }
@@ -352,7 +352,7 @@ final class RdbCollections {
   private static double score(byte[] text) {
     try {
       return Numbers.parseDouble(text);
-    } catch (InvalidValueException e) {
+    } catch (InvalidValueException _) {
       throw BadPayloadException.dataFormat();
     }
   }

@@ -111,7 +111,7 @@ final class RdbStreamReader {
         groups.add(group);
       }
       return new StreamValue(entries, metadata, groups);
-    } catch (InvalidValueException e) {
+    } catch (InvalidValueException _) {
       throw BadPayloadException.dataFormat();
     }
   }
@@ -200,7 +200,7 @@ final class RdbStreamReader {
     if (type == RdbType.STREAM_1) {
       return new StreamMetadata(lastId, length, StreamId.MIN);
     }
-    StreamId unused = readId();
+    StreamId _ = readId();
     StreamId maxDeletedId = readId();
     return new StreamMetadata(lastId, from.readLength(), maxDeletedId);
   }
@@ -253,7 +253,7 @@ final class RdbStreamReader {
         StreamDelivery before =
             pending.computeIfPresent(
                 readRawId(),
-                (id, each) -> new StreamDelivery(each.deliveredMillis(), each.deliveries(), name));
+                (_, each) -> new StreamDelivery(each.deliveredMillis(), each.deliveries(), name));
         require(before != null);
         owned++;
       }

@@ -48,7 +48,8 @@ final class RdbStreamWriter {
   }
 
   private static void writeEnd(StreamValue stream, boolean metadata, RdbWriter into) {
-    StreamId first = stream.entries().isEmpty() ? StreamId.MIN : stream.entries().get(0).getKey();
+    StreamId first =
+        stream.entries().isEmpty() ? StreamId.MIN : stream.entries().getFirst().getKey();
     into.writeLength(stream.entries().size());
     writeId(stream.metadata().lastId(), into);
     if (metadata) {
@@ -85,7 +86,7 @@ final class RdbStreamWriter {
     Map<ByteBuffer, List<StreamId>> byConsumer = new HashMap<>();
     for (Map.Entry<StreamId, StreamDelivery> pending : group.pending()) {
       byConsumer
-          .computeIfAbsent(ByteBuffer.wrap(pending.getValue().consumer()), n -> new ArrayList<>())
+          .computeIfAbsent(ByteBuffer.wrap(pending.getValue().consumer()), _ -> new ArrayList<>())
           .add(pending.getKey());
     }
     into.writeLength(group.consumers().size());

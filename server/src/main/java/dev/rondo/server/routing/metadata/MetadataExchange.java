@@ -97,7 +97,7 @@ public final class MetadataExchange implements Exchange {
     }
     Completion<byte[]> done =
         Completions.of(
-            nothing -> {
+            _ -> {
               pulled.add(node);
               inFlight.remove(node);
             },
@@ -116,23 +116,21 @@ public final class MetadataExchange implements Exchange {
   @Override
   public void show(Items items, Runnable done) {
     peers.tell(
-        partners(),
-        new ForwardRequest.PushMetadata(MetadataCodec.encode(items)),
-        missed -> done.run());
+        partners(), new ForwardRequest.PushMetadata(MetadataCodec.encode(items)), _ -> done.run());
   }
 
   public void addHandlers(RequestHandlers table) {
     table
         .on(
             ForwardRequest.PushMetadata.class,
-            (at, m, done) ->
+            (_, m, done) ->
                 asMember(
                     done,
                     () ->
                         tasks.merge(() -> MetadataCodec.decode(m.items()), metadata.joins(), done)))
         .on(
             ForwardRequest.PullMetadata.class,
-            (at, m, done) ->
+            (_, m, done) ->
                 asMember(
                     done,
                     () ->

@@ -102,7 +102,7 @@ public final class ForwardCodec {
     try {
       int kind = in.u8() == VERSION ? in.u8() : 0;
       if (kind == IDEMPOTENT) {
-        var unusedTime = in.i64();
+        var _ = in.i64();
         kind = in.u8();
       }
       if (kind != ForwardRequest.Command.KIND.number()) {

@@ -148,7 +148,7 @@ public sealed interface ForwardRequest {
     /** Skips an encoded caller, and returns its database. */
     static int readDatabase(FieldReader in) {
       int database = in.u8();
-      var unusedRespAndLevels = in.u8() + in.u16();
+      var _ = in.u8() + in.u16();
       in.skipBytes();
       in.skipBytes();
       return database;
@@ -332,13 +332,13 @@ public sealed interface ForwardRequest {
 
   /** Asks for a hybrid time later than all that the node has seen; answered with a number. */
   record Time() implements ForwardRequest {
-    static final Kind<Time, RequestReader> KIND = new Kind<>(6, (m, out) -> {}, in -> new Time());
+    static final Kind<Time, RequestReader> KIND = new Kind<>(6, (_, _) -> {}, _ -> new Time());
   }
 
   /** Answered with nothing, as soon as CLIENT PAUSE does not hold back writes. */
   record AwaitUnpaused() implements ForwardRequest {
     static final Kind<AwaitUnpaused, RequestReader> KIND =
-        new Kind<>(30, (m, out) -> {}, in -> new AwaitUnpaused());
+        new Kind<>(30, (_, _) -> {}, _ -> new AwaitUnpaused());
   }
 
   /** Asks how many keys the node holds; answered with a number. */

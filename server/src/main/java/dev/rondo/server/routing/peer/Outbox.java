@@ -24,7 +24,7 @@ public final class Outbox<T> implements Completion<byte[]> {
   private final Runnable whenLost;
 
   @GuardedBy("this")
-  private final Batcher<T> batcher = new Batcher<>(LIMITS, (first, next) -> true);
+  private final Batcher<T> batcher = new Batcher<>(LIMITS, (_, _) -> true);
 
   /**
    * The encoding of messages.

@@ -29,7 +29,7 @@ public final class Peers {
   private static final int RETRIES_AT_ONCE = 1000;
 
   /** Decodes an answer without contents. */
-  public static final Function<byte[], Done> NOTHING = reply -> Done.DONE;
+  public static final Function<byte[], Done> NOTHING = _ -> Done.DONE;
 
   private final ClusterState state;
   private final Forwarder forwarder;
@@ -74,7 +74,7 @@ public final class Peers {
   }
 
   public void after(long millis, Runnable task) {
-    var unused = scheduler.schedule(millis, task);
+    var _ = scheduler.schedule(millis, task);
   }
 
   /** The other nodes of the ring, live or not. */

@@ -27,14 +27,14 @@ public final class RequestHandlers {
       Class<T> type, ToLongFunction<T> answer) {
     return on(
         type,
-        (at, asked, done) -> done.success(ForwardReplyCodec.number(answer.applyAsLong(asked))));
+        (_, asked, done) -> done.success(ForwardReplyCodec.number(answer.applyAsLong(asked))));
   }
 
   /** Registers a request that has an empty answer. */
   public <T extends ForwardRequest> RequestHandlers notice(Class<T> type, Consumer<T> listener) {
     return on(
         type,
-        (at, notice, done) -> {
+        (_, notice, done) -> {
           listener.accept(notice);
           done.success(NOTHING);
         });

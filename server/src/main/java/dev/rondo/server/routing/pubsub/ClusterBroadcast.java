@@ -43,7 +43,7 @@ final class ClusterBroadcast implements Broadcast {
       peers.tell(
           nodes,
           new ForwardRequest.Publish(kind, channel, message),
-          missed -> inFlight.decrementAndGet());
+          _ -> inFlight.decrementAndGet());
     }
   }
 
@@ -55,7 +55,7 @@ final class ClusterBroadcast implements Broadcast {
   /** Any cheap question will do: it is answered after the messages before it. */
   @Override
   public void whenArrived(Runnable task) {
-    peers.tell(peers.state().liveOthers(), new ForwardRequest.Time(), missed -> task.run());
+    peers.tell(peers.state().liveOthers(), new ForwardRequest.Time(), _ -> task.run());
   }
 
   @Override

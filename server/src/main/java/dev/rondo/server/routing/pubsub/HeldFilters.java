@@ -40,7 +40,7 @@ final class HeldFilters {
     Lease lease = leases.get(node);
     if (lease == null) {
       leases.keySet().removeIf(other -> peers.state().addressOf(other) == null);
-      lease = leases.computeIfAbsent(node, absent -> new Lease(now));
+      lease = leases.computeIfAbsent(node, _ -> new Lease(now));
     }
     // a SUBSCRIBE must not wait for another region
     if (lease.countMessage(now) && peers.state().isNear(node)) {

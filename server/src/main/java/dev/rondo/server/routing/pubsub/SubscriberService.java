@@ -46,10 +46,10 @@ public final class SubscriberService {
         .notice(Events.class, m -> m.notifications().forEach(e -> e.publish(subscriptions)))
         .on(
             LeaseFilter.class,
-            (at, asked, done) ->
+            (_, asked, done) ->
                 done.success(ForwardReplyCodec.filter(granted.grant(asked.holder()))))
         .notice(RevokeFilter.class, m -> held.revoke(m.grantor()))
-        .on(Subscribers.class, (at, asked, done) -> subscribers(asked, done));
+        .on(Subscribers.class, (_, asked, done) -> subscribers(asked, done));
   }
 
   private void subscribers(Subscribers asked, Completion<byte[]> done) {

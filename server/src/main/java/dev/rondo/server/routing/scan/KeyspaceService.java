@@ -29,13 +29,13 @@ public final class KeyspaceService {
 
   public void addHandlers(RequestHandlers table) {
     table
-        .on(Scan.class, (at, scan, done) -> scan(scan, done))
+        .on(Scan.class, (_, scan, done) -> scan(scan, done))
         .number(Count.class, m -> replica.keyspace().size(checks.checkDatabase(m.database())))
-        .number(Time.class, m -> replica.nextHybridTime())
+        .number(Time.class, _ -> replica.nextHybridTime())
         .on(
             AwaitUnpaused.class,
-            (at, m, done) -> whenUnpaused(at, done, () -> done.success(RequestHandlers.NOTHING)))
-        .on(Await.class, (at, await, done) -> await(await, done));
+            (at, _, done) -> whenUnpaused(at, done, () -> done.success(RequestHandlers.NOTHING)))
+        .on(Await.class, (_, await, done) -> await(await, done));
   }
 
   private void scan(Scan scan, Completion<byte[]> done) {

@@ -190,7 +190,7 @@ public final class RemoteTracking implements PutListener {
                       answered(node, false);
                       one.failure(cause);
                     })),
-        answers -> done.run());
+        _ -> done.run());
   }
 
   private void answered(NodeId node, boolean continues) {

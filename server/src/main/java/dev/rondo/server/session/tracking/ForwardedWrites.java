@@ -114,7 +114,7 @@ final class ForwardedWrites {
         return false;
       }
       if (version == OwnChange.UNKNOWN && ofKey.matchesUnknown && !ofKey.late.isEmpty()) {
-        ofKey.late.remove(0);
+        ofKey.late.removeFirst();
         return true;
       }
       return ofKey.late.remove(Long.valueOf(version))

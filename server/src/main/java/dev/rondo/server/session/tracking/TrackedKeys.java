@@ -147,7 +147,7 @@ public final class TrackedKeys implements PutListener, ReadTracker {
       forwardedWrites.reading(session.id(), read);
       readers.compute(
           read,
-          (name, before) -> {
+          (_, before) -> {
             Map<Long, Long> ids = before == null ? new HashMap<>(2) : before;
             if (ids.put(session.id(), now) == null) {
               items.increment();
@@ -172,7 +172,7 @@ public final class TrackedKeys implements PutListener, ReadTracker {
           Key name = any.next();
           removeReaders(
               name,
-              (id, readTime) -> {
+              (id, _) -> {
                 invalidateRead(id, name, 0);
                 return true;
               });
@@ -217,7 +217,7 @@ public final class TrackedKeys implements PutListener, ReadTracker {
     Map<Long, List<byte[]>> read = new HashMap<>();
     for (Key name : readers.keySet()) {
       for (long id : takeAll(name)) {
-        List<byte[]> keys = read.computeIfAbsent(id, client -> new ArrayList<>());
+        List<byte[]> keys = read.computeIfAbsent(id, _ -> new ArrayList<>());
         keys.add(name.bytes());
         if (keys.size() == MAX_KEYS_A_MESSAGE) {
           notifyReader(id, keys);
@@ -312,7 +312,7 @@ public final class TrackedKeys implements PutListener, ReadTracker {
 
   private List<Long> takeAll(Key name) {
     List<Long> ids = new ArrayList<>();
-    removeReaders(name, (id, readTime) -> ids.add(id));
+    removeReaders(name, (id, _) -> ids.add(id));
     return ids;
   }
 
@@ -320,7 +320,7 @@ public final class TrackedKeys implements PutListener, ReadTracker {
   private void removeReaders(Key name, BiPredicate<Long, Long> isChosen) {
     readers.computeIfPresent(
         name,
-        (key, times) -> {
+        (_, times) -> {
           int before = times.size();
           times.entrySet().removeIf(reader -> isChosen.test(reader.getKey(), reader.getValue()));
           items.add(times.size() - before);

@@ -46,7 +46,7 @@ public final class DiscoveredRoutes implements Routes {
   private DiscoveredRoutes(
       List<ServerAddress> seeds, boolean isCluster, Query query, Consumer<String> log) {
     this.seeds = seeds;
-    this.source = seeds.get(0);
+    this.source = seeds.getFirst();
     this.isCluster = isCluster;
     this.query = query;
     this.log = log;
@@ -90,7 +90,7 @@ public final class DiscoveredRoutes implements Routes {
   private Routes start(int periodMillis) throws IOException {
     askAny(source.timeoutMillis());
     disconnect(); // later queries have less time
-    var unused =
+    var _ =
         thread.scheduleWithFixedDelay(
             this::refresh, periodMillis, periodMillis, TimeUnit.MILLISECONDS);
     return this;
@@ -102,7 +102,7 @@ public final class DiscoveredRoutes implements Routes {
       askAny(SILENCE_MILLIS);
       isFailing = false;
       if (!isCluster && !before.equals(masters)) {
-        log.accept("the new master is " + masters.get(0).address());
+        log.accept("the new master is " + masters.getFirst().address());
       }
     } catch (IOException e) {
       if (!isFailing) {
@@ -154,7 +154,7 @@ public final class DiscoveredRoutes implements Routes {
   /** A redirection may name a node of a cluster that has no slots yet. */
   @Override
   public boolean uses(int client, ServerAddress server) {
-    return isCluster || masters.get(0).address().equals(server);
+    return isCluster || masters.getFirst().address().equals(server);
   }
 
   @Override

@@ -96,13 +96,13 @@ public final class RealisticSessions {
   private String express(String name, String id) {
     String user =
         "{'id':'%s','name':'%s','email':'%s@example.com','avatar':'https://img.example.com/%s.jpg','bio':'%s'}"
-            .formatted(id, name, name, token(16), many(8, " ", i -> word()));
+            .formatted(id, name, name, token(16), many(8, " ", _ -> word()));
     String flags = many(16, ",", i -> "'experiment_" + i + "':" + random.nextBoolean());
     String seen =
         many(
             10 + random.nextInt(10),
             ",",
-            i -> "{'post':" + post() + ",'author':'" + word() + "','at':" + second() + "}");
+            _ -> "{'post':" + post() + ",'author':'" + word() + "','at':" + second() + "}");
     return "{%s,'csrfSecret':'%s','passport':{'user':%s},'ip':'%s','agent':'%s','flags':{%s},'seen':[%s]}"
         .formatted(cookie(), token(18), user, address(), browser(), flags, seen);
   }

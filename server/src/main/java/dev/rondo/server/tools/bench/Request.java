@@ -50,7 +50,7 @@ final class Request {
   private Request(boolean isRead, List<Step> steps) {
     this.isRead = isRead;
     this.steps = steps;
-    this.step = steps.get(0);
+    this.step = steps.getFirst();
   }
 
   /** Takes the reply to the current step, and returns whether another step follows. */

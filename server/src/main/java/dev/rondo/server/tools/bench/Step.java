@@ -60,7 +60,7 @@ final class Step {
   static Step transaction(Step first, Step second) {
     return new Step(
         first.key,
-        List.of(MULTI, first.commands.get(0), second.commands.get(0), EXEC),
+        List.of(MULTI, first.commands.getFirst(), second.commands.getFirst(), EXEC),
         false,
         null);
   }
@@ -70,7 +70,7 @@ final class Step {
     if (script == null) {
       return null;
     }
-    byte[][] words = commands.get(0).clone();
+    byte[][] words = commands.getFirst().clone();
     words[0] = Workload.bytes("EVAL");
     words[1] = Workload.bytes(script.source());
     return new Step(key, Collections.singletonList(words), false, null);

@@ -106,9 +106,9 @@ public final class Training {
   private void send(Workload workload, int connections, int rate, int millis) throws IOException {
     Bench.Load load = Bench.Load.of(CLIENTS, connections, rate, Duration.ofMillis(millis));
     try (NettyConnectionLoop loop = new NettyConnectionLoop();
-        SessionEvents events = new SessionEvents(workload, cluster.addresses, log)) {
+        SessionEvents _ = new SessionEvents(workload, cluster.addresses, log)) {
       // Failed requests on a busy machine do not spoil the profile.
-      new Bench(loop, routes(), workload, load).measure(interval -> {}, new Bench.Period() {});
+      new Bench(loop, routes(), workload, load).measure(_ -> {}, new Bench.Period() {});
     }
   }
 

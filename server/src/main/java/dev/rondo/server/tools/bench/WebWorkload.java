@@ -240,13 +240,13 @@ final class WebWorkload extends Workload {
   private List<Step> readTimeline(int group) {
     return List.of(
         command("LRANGE", prefix + "timeline:" + group, 0, PAGE_POSTS - 1),
-        variadic(PAGE_POSTS, i -> postKey(random.nextInt(sessions)), "MGET"));
+        variadic(PAGE_POSTS, _ -> postKey(random.nextInt(sessions)), "MGET"));
   }
 
   private Step post(int group, int posts) {
     String key = prefix + "timeline:" + group;
     return transaction(
-        variadic(posts, i -> value(16), "LPUSH", key),
+        variadic(posts, _ -> value(16), "LPUSH", key),
         command("LTRIM", key, 0, TIMELINE_POSTS - 1));
   }
 

@@ -49,7 +49,7 @@ final class BackupListCommand implements Callable<Integer> {
 
   private List<Map<String, Object>> askNode() throws IOException, InterruptedException {
     List<Map<String, Object>> rows = new ArrayList<>();
-    for (RedisValue backup : node.ask(List.of(List.of("BACKUP", "LIST"))).get(0).items()) {
+    for (RedisValue backup : node.ask(List.of(List.of("BACKUP", "LIST"))).getFirst().items()) {
       rows.add(ClusterQueries.plain(backup));
     }
     return rows;

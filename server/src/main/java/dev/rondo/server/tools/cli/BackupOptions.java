@@ -108,7 +108,7 @@ final class BackupOptions {
             .filter(backup -> backup.region().isEmpty())
             .filter(backup -> backup.isComplete() || backup.damage().isPresent())
             .findFirst()
-            .orElse(all.get(0));
+            .orElse(all.getFirst());
     if (chosen.region().isPresent()) {
       throw new BackupException(
           "there is no backup of the whole cluster; --name %s chooses one of the data centre %s"

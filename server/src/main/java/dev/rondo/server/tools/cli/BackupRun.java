@@ -137,7 +137,7 @@ final class BackupRun {
   /** A cluster that cannot count its keys is still backed up. */
   private @Nullable Long countKeys() {
     try (Server server = Server.open(node.server(COUNT_LIMIT))) {
-      return server.sizes(database -> true).values().stream().mapToLong(Long::longValue).sum();
+      return server.sizes(_ -> true).values().stream().mapToLong(Long::longValue).sum();
     } catch (IOException e) {
       warnings.accept("the keys cannot be counted: " + e.getMessage());
       return null;

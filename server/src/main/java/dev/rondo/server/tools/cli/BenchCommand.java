@@ -205,7 +205,7 @@ final class BenchCommand implements Callable<Integer> {
     BenchReport report;
     try (Routes routes = routes();
         NettyConnectionLoop loop = new NettyConnectionLoop();
-        SessionEvents events = new SessionEvents(workload, serversOf(routes), this::note)) {
+        SessionEvents _ = new SessionEvents(workload, serversOf(routes), this::note)) {
       Bench bench = new Bench(loop, routes, workload, load);
       if (!skipsFill) {
         bench.fill();
@@ -216,7 +216,7 @@ final class BenchCommand implements Callable<Integer> {
         reader.start();
       }
       // loading the formatter with the first row would delay requests
-      var unused = String.format(Locale.ROOT, "%5.2f %5d", 0.1, 1L);
+      var _ = String.format(Locale.ROOT, "%5.2f %5d", 0.1, 1L);
       CpuMeter cpu = new CpuMeter(serversOf(routes), this::note);
       printTable(HEADER);
       report = bench.measure(this::printRow, cpu);
@@ -304,7 +304,8 @@ final class BenchCommand implements Callable<Integer> {
     } else if (!master.isEmpty()) {
       return DiscoveredRoutes.ofSentinel(all, master, sentinelPassword, this::note);
     } else if (all.size() == 1) {
-      RedisConnection.openAndPing(all.get(0)).close(); // a wrong address or password fails at once
+      RedisConnection.openAndPing(all.getFirst())
+          .close(); // a wrong address or password fails at once
     }
     return Routes.plain(all, clients);
   }

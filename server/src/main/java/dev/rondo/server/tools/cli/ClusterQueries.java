@@ -143,11 +143,11 @@ final class ClusterQueries {
     List<RedisValue> answers;
     try {
       answers = node.ask(host, port, List.of(List.of("INFO", "keyspace")));
-    } catch (IOException e) {
+    } catch (IOException _) {
       return OptionalLong.empty();
     }
     long keys = 0;
-    for (String database : colonFields(answers.get(0).toString()).values()) {
+    for (String database : colonFields(answers.getFirst().toString()).values()) {
       for (String figure : List.of(database.split(","))) {
         if (figure.startsWith("keys=")) {
           keys += Long.parseLong(figure.substring("keys=".length()));
@@ -171,10 +171,10 @@ final class ClusterQueries {
   private OptionalLong countOf(String host, int port, List<String> question, String field)
       throws InterruptedException {
     try {
-      RedisValue info = node.ask(host, port, List.of(question)).get(0);
+      RedisValue info = node.ask(host, port, List.of(question)).getFirst();
       String count = colonFields(info.toString()).get(field);
       return count == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(count));
-    } catch (IOException e) {
+    } catch (IOException _) {
       return OptionalLong.empty();
     }
   }
@@ -201,7 +201,7 @@ final class ClusterQueries {
     int port = Integer.parseInt(text(member, "port"));
     try {
       List<List<String>> question = List.of(List.of("CLUSTER", "PLAN"));
-      return Optional.of(plain(node.ask(text(member, "ip"), port, question).get(0)));
+      return Optional.of(plain(node.ask(text(member, "ip"), port, question).getFirst()));
     } catch (IOException unreachable) {
       return Optional.empty();
     }
@@ -209,19 +209,20 @@ final class ClusterQueries {
 
   /** The statistics of CLUSTER REPAIR of a node. */
   Map<String, Object> repairOf(String host, int port) throws IOException, InterruptedException {
-    return plain(node.ask(host, port, List.of(List.of("CLUSTER", "REPAIR"))).get(0));
+    return plain(node.ask(host, port, List.of(List.of("CLUSTER", "REPAIR"))).getFirst());
   }
 
   /** Starts a comparison of all slots on a node. */
   void beginRepair(String host, int port) throws IOException, InterruptedException {
-    RedisValue answer = node.ask(host, port, List.of(List.of("CLUSTER", "REPAIR", "START"))).get(0);
+    RedisValue answer =
+        node.ask(host, port, List.of(List.of("CLUSTER", "REPAIR", "START"))).getFirst();
     if (!(answer instanceof RedisValue.Text)) {
       throw node.unexpected(answer.toString());
     }
   }
 
   private RedisValue ask(List<String> request) throws IOException, InterruptedException {
-    return node.ask(List.of(request)).get(0);
+    return node.ask(List.of(request)).getFirst();
   }
 
   private static Map<String, String> colonFields(String text) {

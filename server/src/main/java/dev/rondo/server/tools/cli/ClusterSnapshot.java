@@ -70,7 +70,7 @@ final class ClusterSnapshot implements AutoCloseable {
       try (RedisConnection probe = node.connect(address, PROBE_LIMIT)) {
         probe.send("PING");
         probe.flush();
-        var unused = probe.read(); // NOPERM is an answer, too
+        var _ = probe.read(); // NOPERM is an answer, too
       }
       opened.add(node.connect(address, STEP_LIMIT));
       opened.add(node.connect(address, limit));
@@ -108,7 +108,7 @@ final class ClusterSnapshot implements AutoCloseable {
         failures.remove(address);
         participants.computeIfPresent(
             address,
-            (any, participant) -> {
+            (_, participant) -> {
               participant.close();
               return null;
             });
@@ -146,7 +146,7 @@ final class ClusterSnapshot implements AutoCloseable {
 
   /** Each node replies with an error once it has abandoned its part. */
   void cancel() {
-    var unused = askIgnoringErrors(request("STEP", Stream.of("CANCEL")));
+    var _ = askIgnoringErrors(request("STEP", Stream.of("CANCEL")));
   }
 
   /** The ring of each participant, except those that run release 0.2.0 or an earlier one. */
@@ -187,7 +187,7 @@ final class ClusterSnapshot implements AutoCloseable {
     for (Address address : participants()) {
       // a node with the setting timeout closes idle connections while slower nodes upload
       try (RedisConnection connection = node.connect(address, limit)) {
-        var unused = connection.call(request);
+        var _ = connection.call(request);
       } catch (IOException e) {
         failed.put(address, e);
       }

@@ -84,6 +84,6 @@ final class ConfigCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     return node.ask(
             List.of(Stream.concat(Stream.of("CONFIG", subcommand), words.stream()).toList()))
-        .get(0);
+        .getFirst();
   }
 }

@@ -102,7 +102,7 @@ final class DoctorCommand implements Callable<Integer> {
   private Optional<Verdict> ask(boolean isLast) throws IOException, InterruptedException {
     String answer;
     try {
-      answer = node.ask(List.of(List.of("DOCTOR", "VERDICT"))).get(0).toString();
+      answer = node.ask(List.of(List.of("DOCTOR", "VERDICT"))).getFirst().toString();
     } catch (IOException e) {
       if (isLast || (e instanceof ServerErrorException error && !error.isTransient())) {
         throw e;
@@ -143,7 +143,7 @@ final class DoctorCommand implements Callable<Integer> {
           case CRITICAL -> CRITICAL;
         };
     return new Outcome(
-        exitStatus, exitStatus == 0 ? "" : verdict.findings().get(0).text(), verdict, lines);
+        exitStatus, exitStatus == 0 ? "" : verdict.findings().getFirst().text(), verdict, lines);
   }
 
   private Outcome ofNode(Verdict verdict, String name) throws IOException {

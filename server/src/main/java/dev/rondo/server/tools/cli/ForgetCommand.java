@@ -28,7 +28,7 @@ final class ForgetCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    RedisValue answer = node.ask(List.of(List.of("CLUSTER", "FORGET", id))).get(0);
+    RedisValue answer = node.ask(List.of(List.of("CLUSTER", "FORGET", id))).getFirst();
     if (!(answer instanceof RedisValue.Text text)) {
       throw node.unexpected(answer.toString());
     }

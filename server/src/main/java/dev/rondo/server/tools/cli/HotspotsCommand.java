@@ -86,7 +86,7 @@ final class HotspotsCommand implements Callable<Integer> {
   private void ask(NodeOptions.Address address) throws IOException, InterruptedException {
     List<String> request = List.of("HOTSPOTS", "COUNT", Integer.toString(count));
     Map<String, RedisValue> load =
-        node.ask(address.host(), address.port(), List.of(request)).get(0).fields();
+        node.ask(address.host(), address.port(), List.of(request)).getFirst().fields();
     Map<String, Object> row = at(address);
     for (String field : List.of(OPERATIONS, BYTES)) {
       row.put(field, ClusterQueries.scalar(ClusterQueries.field(load, field)));

@@ -68,7 +68,7 @@ final class KeyCommand implements Callable<Integer> {
     }
     Map<String, Object> all = new LinkedHashMap<>();
     all.put("slot", slot);
-    all.put("coordinator", replicas.isEmpty() ? "" : replicas.get(0).get(ADDRESS));
+    all.put("coordinator", replicas.isEmpty() ? "" : replicas.getFirst().get(ADDRESS));
     all.put("agreement", agreement(replicas));
     PrintWriter out = spec.commandLine().getOut();
     if (json) {

@@ -69,7 +69,7 @@ final class NodeName {
   private static List<InetAddress> resolve(String host) {
     try {
       return host.isEmpty() ? List.of() : List.of(InetAddress.getAllByName(host));
-    } catch (UnknownHostException e) {
+    } catch (UnknownHostException _) {
       return List.of(); // the caller reports the unknown node
     }
   }

@@ -140,7 +140,7 @@ final class NodeOptions {
       if (REPEATED.contains(option.longestName())) {
         command.append(' ').append(option.longestName());
         if (!option.typeInfo().isBoolean()) {
-          command.append(' ').append(quoted(option.originalStringValues().get(0)));
+          command.append(' ').append(quoted(option.originalStringValues().getFirst()));
         }
       }
     }

@@ -21,7 +21,8 @@ final class PingCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     NodeOptions.Address address = node.address();
-    RedisValue answer = node.ask(address.host(), address.port(), List.of(List.of("PING"))).get(0);
+    RedisValue answer =
+        node.ask(address.host(), address.port(), List.of(List.of("PING"))).getFirst();
     if (!(answer instanceof RedisValue.Text text)) {
       throw node.unexpected(answer.toString());
     }

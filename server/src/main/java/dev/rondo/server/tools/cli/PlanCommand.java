@@ -196,7 +196,7 @@ final class PlanCommand implements Callable<Integer> {
     public Long convert(String text) {
       try {
         return MemorySize.parse(text);
-      } catch (InvalidSettingException e) {
+      } catch (InvalidSettingException _) {
         throw new TypeConversionException(
             "'" + text + "' is not an amount, such as 500, 50m or 2kb");
       }

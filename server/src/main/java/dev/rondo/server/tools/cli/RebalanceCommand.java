@@ -75,7 +75,7 @@ final class RebalanceCommand implements Callable<Integer> {
     List<String> request = new ArrayList<>(List.of("REBALANCE", "DRYRUN"));
     wanted(members, questions)
         .forEach((id, weight) -> request.addAll(List.of("WEIGHT", id, Integer.toString(weight))));
-    Map<String, RedisValue> preview = node.ask(List.of(request)).get(0).fields();
+    Map<String, RedisValue> preview = node.ask(List.of(request)).getFirst().fields();
     List<Map<String, Object>> rows = new ArrayList<>();
     for (RedisValue share : ClusterQueries.field(preview, "nodes").items()) {
       Map<String, Object> row = ClusterQueries.plain(share);
@@ -138,7 +138,7 @@ final class RebalanceCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     Map<String, Long> loads = new LinkedHashMap<>();
     for (NodeOptions.Address each : questions.liveNodes()) {
-      RedisValue load = node.ask(each.host(), each.port(), List.of(List.of("HOTSPOTS"))).get(0);
+      RedisValue load = node.ask(each.host(), each.port(), List.of(List.of("HOTSPOTS"))).getFirst();
       loads.put(
           each.toString(),
           Long.parseLong(ClusterQueries.field(load.fields(), "operations-per-second").toString()));

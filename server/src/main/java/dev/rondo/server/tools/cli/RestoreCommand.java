@@ -134,10 +134,7 @@ final class RestoreCommand implements Callable<Integer> {
 
   private Restore.Outcome count(SavedKeys keys) throws IOException {
     return new Restore(
-            new RestoreTarget.None(),
-            InstantSource.system(),
-            Pace.UNLIMITED,
-            (done, bytes, fraction) -> {})
+            new RestoreTarget.None(), InstantSource.system(), Pace.UNLIMITED, (_, _, _) -> {})
         .run(keys);
   }
 
@@ -191,7 +188,7 @@ final class RestoreCommand implements Callable<Integer> {
     try {
       int port = Integer.parseInt(to.substring(colon + 1));
       return new NodeOptions.Address(to.substring(0, Math.max(0, colon)), port);
-    } catch (NumberFormatException e) {
+    } catch (NumberFormatException _) {
       throw new ParameterException(spec.commandLine(), "--to is HOST:PORT, not " + to);
     }
   }

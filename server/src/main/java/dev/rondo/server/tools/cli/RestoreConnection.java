@@ -46,7 +46,7 @@ final class RestoreConnection implements RestoreTarget, AutoCloseable {
 
   /** How many keys the target has, in all databases. */
   long keys() throws IOException {
-    return server.sizes(database -> true).values().stream().mapToLong(Long::longValue).sum();
+    return server.sizes(_ -> true).values().stream().mapToLong(Long::longValue).sum();
   }
 
   /**
@@ -107,7 +107,7 @@ final class RestoreConnection implements RestoreTarget, AutoCloseable {
   @Override
   public boolean begin(Key key, byte[] row) throws IOException {
     long before = drain();
-    writer.write(key, (reply, retried) -> count(reply, false), putCommand(key, row));
+    writer.write(key, (reply, _) -> count(reply, false), putCommand(key, row));
     return drain() > before;
   }
 
@@ -128,7 +128,7 @@ final class RestoreConnection implements RestoreTarget, AutoCloseable {
   }
 
   private void write(Key key, byte[]... command) throws IOException {
-    writer.write(key, (reply, retried) -> reply.orThrow(), command);
+    writer.write(key, (reply, _) -> reply.orThrow(), command);
   }
 
   @Override

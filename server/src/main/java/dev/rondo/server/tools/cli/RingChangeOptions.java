@@ -32,7 +32,7 @@ final class RingChangeOptions {
   /** A node's id; {@value #MYSELF} is the node that is asked. */
   String idOf(String name) throws IOException, InterruptedException {
     return name.equals(MYSELF)
-        ? node.ask(List.of(List.of("CLUSTER", "MYID"))).get(0).toString()
+        ? node.ask(List.of(List.of("CLUSTER", "MYID"))).getFirst().toString()
         : name;
   }
 
@@ -47,7 +47,7 @@ final class RingChangeOptions {
 
   /** Starts the change on a node, and returns the exit code. */
   Integer run(List<String> request, PrintWriter out) throws IOException, InterruptedException {
-    RedisValue answer = node.ask(List.of(request)).get(0);
+    RedisValue answer = node.ask(List.of(request)).getFirst();
     if (!(answer instanceof RedisValue.Text text)) {
       throw node.unexpected(answer.toString());
     }

@@ -131,7 +131,7 @@ public final class RondoCli implements Runnable {
   /** A command whose arguments are settings: they are passed on as they are, see ConfigSources. */
   private static CommandLine settingsCommand(Object command) {
     CommandLine line = new CommandLine(command).setUnmatchedOptionsArePositionalParams(true);
-    line.getHelpSectionMap().put(SETTINGS_SECTION, help -> SettingsText.help());
+    line.getHelpSectionMap().put(SETTINGS_SECTION, _ -> SettingsText.help());
     List<String> sections = new ArrayList<>(line.getHelpSectionKeys());
     sections.add(SETTINGS_SECTION);
     line.setHelpSectionKeys(sections);

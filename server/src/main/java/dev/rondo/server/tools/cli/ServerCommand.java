@@ -108,7 +108,7 @@ final class ServerCommand implements Callable<Integer> {
         node.shutdown();
       }
       node.awaitShutdown();
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
     pidFile.delete();

@@ -149,7 +149,7 @@ final class StatusCommand implements Callable<Integer> {
     Map<String, Object> repair;
     try {
       repair = questions.repairOf(host, port);
-    } catch (IOException e) {
+    } catch (IOException _) {
       return; // an older version without these statistics
     }
     boolean underWay = Long.valueOf(1).equals(repair.get("under-way"));

@@ -26,7 +26,7 @@ final class TextTable {
     List<String> lines = new ArrayList<>();
     StringBuilder head = new StringBuilder();
     for (int i = 0; i < widths.length; i++) {
-      boolean isNumber = !rows.isEmpty() && rows.get(0).get(columns.get(i)) instanceof Number;
+      boolean isNumber = !rows.isEmpty() && rows.getFirst().get(columns.get(i)) instanceof Number;
       head.append(padded(columns.get(i), widths[i], isNumber)).append(GAP);
     }
     lines.add(head.toString().stripTrailing());

@@ -104,7 +104,7 @@ final class UndoFlushCommand implements Callable<Integer> {
         new RetryPolicy(RETRY_MILLIS, InstantSource.system(), RondoCli.sleeperOf(spec));
     while (true) {
       try {
-        String json = node.ask(List.of(List.of("UNDOFLUSH", "LIST"))).get(0).toString();
+        String json = node.ask(List.of(List.of("UNDOFLUSH", "LIST"))).getFirst().toString();
         return JsonReader.read(json, FlushReport.All.class).flushes();
       } catch (ServerErrorException e) {
         retries.afterFailure(e);

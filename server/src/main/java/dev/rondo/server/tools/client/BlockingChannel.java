@@ -102,7 +102,7 @@ final class BlockingChannel extends OutputStream {
       if (!written.await(timeoutMillis, MILLISECONDS)) {
         throw timeout();
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       throw interruption();
     }
     if (!written.isSuccess()) {
@@ -133,7 +133,7 @@ final class BlockingChannel extends OutputStream {
           throw timeout();
         }
         unread = messages.iterator();
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         throw interruption();
       }
     }
@@ -147,7 +147,7 @@ final class BlockingChannel extends OutputStream {
   /** May be called on any thread, and ends its waits. */
   @Override
   public void close() {
-    var unused = channel.close().awaitUninterruptibly(address.timeoutMillis());
+    var _ = channel.close().awaitUninterruptibly(address.timeoutMillis());
   }
 
   private IOException timeout() {
@@ -204,7 +204,7 @@ final class BlockingChannel extends OutputStream {
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       messages.add(new End(cause));
       channelReadComplete(context);
-      var unused = context.close();
+      var _ = context.close();
     }
   }
 }

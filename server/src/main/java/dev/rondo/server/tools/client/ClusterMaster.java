@@ -44,7 +44,7 @@ public record ClusterMaster(ServerAddress address, BitSet slots) {
               host.isEmpty() || host.equals("?") ? asked.host() : host, (int) node.get(1).number());
       masters
           .computeIfAbsent(
-              address.toString(), name -> new ClusterMaster(address, new BitSet(Slots.COUNT)))
+              address.toString(), _ -> new ClusterMaster(address, new BitSet(Slots.COUNT)))
           .slots()
           .set(first, end);
       covered.set(first, end);

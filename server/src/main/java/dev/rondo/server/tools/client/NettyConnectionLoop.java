@@ -69,12 +69,12 @@ public final class NettyConnectionLoop implements ConnectionLoop, AutoCloseable 
             end.completeExceptionally(e);
           }
         };
-    var unused = loop.schedule(task, TICK_NANOS - nanos() % TICK_NANOS, TimeUnit.NANOSECONDS);
+    var _ = loop.schedule(task, TICK_NANOS - nanos() % TICK_NANOS, TimeUnit.NANOSECONDS);
   }
 
   @Override
   public void close() {
-    var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
+    var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 
   private final class SocketLink extends SimpleChannelInboundHandler<ByteBuf> implements Link {
@@ -99,7 +99,7 @@ public final class NettyConnectionLoop implements ConnectionLoop, AutoCloseable 
                   ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(received.length));
       ChannelFuture connected = Connector.connect(sockets, address, this);
       channel = connected.channel();
-      var unused = connected.addListener(result -> loop.execute(() -> opened(connected)));
+      var _ = connected.addListener(_ -> loop.execute(() -> opened(connected)));
     }
 
     private void opened(ChannelFuture connected) {
@@ -129,7 +129,7 @@ public final class NettyConnectionLoop implements ConnectionLoop, AutoCloseable 
       if (unsentBytes > 0 && !isClosed && !isReading) {
         ByteBuf bytes = channel.alloc().ioBuffer(unsentBytes).writeBytes(unsent, 0, unsentBytes);
         unsentBytes = 0;
-        var unused = channel.writeAndFlush(bytes, channel.voidPromise());
+        var _ = channel.writeAndFlush(bytes, channel.voidPromise());
       }
     }
 
@@ -137,7 +137,7 @@ public final class NettyConnectionLoop implements ConnectionLoop, AutoCloseable 
     public void close() {
       isClosed = true;
       if (channel.isRegistered()) {
-        var unused = channel.close();
+        var _ = channel.close();
       }
     }
 

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 
 /** Limits bandwidth. */
 public interface Pace {
-  Pace UNLIMITED = bytes -> {};
+  Pace UNLIMITED = _ -> {};
 
   /** Counts transferred bytes, and returns when more may be transferred. */
   void sent(long bytes) throws InterruptedIOException;

@@ -77,7 +77,7 @@ public final class Server implements BatchTarget, Closeable {
   /** The current masters of the cluster that this server belongs to, or this server. */
   public List<ClusterMaster> clusterMasters() throws IOException {
     return info.isRedisCluster()
-        ? ClusterMaster.all(connection(0, 0), masters.get(0).address())
+        ? ClusterMaster.all(connection(0, 0), masters.getFirst().address())
         : masters;
   }
 
@@ -88,7 +88,7 @@ public final class Server implements BatchTarget, Closeable {
 
   /** The address of the first master. */
   public ServerAddress address() {
-    return masters.get(0).address();
+    return masters.getFirst().address();
   }
 
   /** Asks for a text that changes when one of the masters is restarted. */
@@ -142,7 +142,7 @@ public final class Server implements BatchTarget, Closeable {
 
   @Override
   public void connect(Key key) throws IOException {
-    var unused = of(key);
+    var _ = of(key);
   }
 
   @Override

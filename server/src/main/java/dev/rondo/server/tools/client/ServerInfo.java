@@ -102,7 +102,7 @@ public record ServerInfo(Map<String, String> fields, boolean listsDatabases) {
       int ownMajor = Integer.parseInt(parts[0]);
       int ownMinor = parts.length > 1 ? Integer.parseInt(parts[1]) : 0;
       return ownMajor > major || (ownMajor == major && ownMinor >= minor);
-    } catch (NumberFormatException e) {
+    } catch (NumberFormatException _) {
       return false;
     }
   }

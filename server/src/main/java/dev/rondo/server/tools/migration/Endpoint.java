@@ -50,7 +50,7 @@ public final class Endpoint {
           "%s is a Sentinel of the masters %s: choose one with --sentinel-master"
               .formatted(address, names));
     }
-    return ofSentinel(address, names.get(0), address.user(), address.password());
+    return ofSentinel(address, names.getFirst(), address.user(), address.password());
   }
 
   /**

@@ -99,7 +99,7 @@ final class KeyComparison implements Closeable {
         value = new HashValue(live);
       }
       return new Seen(ValueDigest.of(value), expireAtMillis);
-    } catch (BadPayloadException | UnsupportedRdbTypeException e) {
+    } catch (BadPayloadException | UnsupportedRdbTypeException _) {
       // matches only a byte-identical payload
       return new Seen(Arrays.hashCode(payload), expireAtMillis);
     }

@@ -127,7 +127,7 @@ final class KeyPositions implements Closeable {
       return keys;
     } catch (ServerErrorException scriptThatNamesNoKeys) {
       everything.run();
-    } catch (IOException e) {
+    } catch (IOException _) {
       close();
       everything.run();
     }

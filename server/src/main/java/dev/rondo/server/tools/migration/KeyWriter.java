@@ -59,7 +59,7 @@ final class KeyWriter implements Closeable {
             ? new byte[][] {DEL, key.bytes()}
             : restore(key.bytes(), fitting(key, payload), expireAtMillis);
     try {
-      writer.write(job.selection().inTarget(key), (reply, retried) -> note(key, reply), command);
+      writer.write(job.selection().inTarget(key), (reply, _) -> note(key, reply), command);
     } catch (IOException e) {
       throw permanent(e);
     }
@@ -96,7 +96,7 @@ final class KeyWriter implements Closeable {
         job.problems().reduced(key, "the target does not support the expiry of hash fields");
       }
       return new RdbPayload(rdbVersion).dump(value);
-    } catch (BadPayloadException | UnsupportedRdbTypeException e) {
+    } catch (BadPayloadException | UnsupportedRdbTypeException _) {
       return payload;
     }
   }
@@ -107,7 +107,7 @@ final class KeyWriter implements Closeable {
         && Set.of("ERR", "WRONGTYPE").contains(ServerErrorException.codeOf(failure.message()))) {
       job.problems().refused(key, failure.message());
     } else {
-      var unused = reply.orThrow();
+      var _ = reply.orThrow();
       counts.copied(1);
     }
   }

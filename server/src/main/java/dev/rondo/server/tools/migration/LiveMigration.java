@@ -172,7 +172,7 @@ final class LiveMigration implements MigrationTask {
     if (failure instanceof ServerErrorException) {
       changes.addAll(beingRead);
     } else if (beingRead.size() == 1 && ++failuresOfSuspect == MAX_FAILURES) {
-      job.problems().refused(beingRead.get(0), String.valueOf(failure.getMessage()));
+      job.problems().refused(beingRead.getFirst(), String.valueOf(failure.getMessage()));
       failuresOfSuspect = 0;
     } else {
       beingRead.forEach(suspects::addFirst);
@@ -237,7 +237,7 @@ final class LiveMigration implements MigrationTask {
     private void checkRole() throws IOException {
       long startMillis = job.clock().millis();
       if (startMillis >= nextCheckMillis) {
-        var unused = source.check(verifier.source(), isFinishing);
+        var _ = source.check(verifier.source(), isFinishing);
         nextCheckMillis =
             startMillis + Math.max(CHECK_MILLIS, 10 * (job.clock().millis() - startMillis));
       }

@@ -144,7 +144,7 @@ public final class Migration {
       int number = options.selection().targetOf(database);
       try {
         if (options.selection().readsDatabase(database)) {
-          var unused = to.connection(0, number);
+          var _ = to.connection(0, number);
         }
       } catch (ServerErrorException e) {
         throw new IOException(
@@ -282,7 +282,7 @@ public final class Migration {
   public List<Key> complete() throws IOException {
     for (RoleWatch master : targetMasters) {
       try (Server server = Server.open(master.firstAddress())) {
-        var unused = master.confirm(server);
+        var _ = master.confirm(server);
       }
     }
     List<Key> different = ends.stream().flatMap(end -> end.join().stream()).toList();

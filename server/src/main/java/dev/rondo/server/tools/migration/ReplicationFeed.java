@@ -64,8 +64,8 @@ final class ReplicationFeed extends RedisSocketReplicator implements ChangeFeed 
               new DefaultCommand(
                   (byte[]) words[0], Arrays.copyOfRange(words, 1, words.length, byte[][].class)));
     }
-    addEventListener((from, event) -> onEvent(event));
-    addExceptionListener((from, failure, event) -> changes.addEverything());
+    addEventListener((_, event) -> onEvent(event));
+    addExceptionListener((_, _, _) -> changes.addEverything());
   }
 
   private static Configuration configuration(ServerAddress server) {

@@ -60,7 +60,7 @@ final class RoleWatch {
     this.sleeper = sleeper;
     try (Server server = Server.open(master.address())) {
       this.wasReplica = server.info().isReplica() && !endpoint.hasSentinels();
-      var unused = check(server, true);
+      var _ = check(server, true);
     }
   }
 

@@ -32,7 +32,7 @@ public final class ScratchDirectory implements AutoCloseable {
     // the file gets its name once it is locked, so that no other process finds it free
     Path unnamed = Files.createFile(path.resolve(LOCK + ".new"));
     lock = FileChannel.open(unnamed, StandardOpenOption.WRITE);
-    var unused = lock.lock();
+    var _ = lock.lock();
     Files.move(unnamed, path.resolve(LOCK));
     Runtime.getRuntime().addShutdownHook(atExit);
   }

@@ -57,7 +57,7 @@ final class BackupWriterTest {
 
   private void verifyAll() throws IOException {
     for (BackupSet backup : backups()) {
-      try (OpenBackup open = OpenBackup.of(backup, directory, (activity, bytes, all) -> {})) {
+      try (OpenBackup open = OpenBackup.of(backup, directory, (_, _, _) -> {})) {
         assertThat(open.settings()).contains(FakeSource.SETTINGS);
       }
     }
@@ -72,10 +72,10 @@ final class BackupWriterTest {
     assertThat(written.files()).isEqualTo(4);
     assertThat(written.copiedBytes()).isEqualTo(4 + 3 + OTHER_BYTES);
     verifyAll();
-    BackupSet set = backups().get(0);
+    BackupSet set = backups().getFirst();
     assertThat(set.name()).isEqualTo(FIRST);
     assertThat(set.parts()).hasSize(1);
-    Manifest manifest = set.parts().get(0).manifest();
+    Manifest manifest = set.parts().getFirst().manifest();
     assertThat(manifest.origin()).isEqualTo(node.origin());
     assertThat(manifest.takenMillis()).isEqualTo(clock.millis());
     assertThat(manifest.files())

@@ -50,7 +50,7 @@ public final class FaultyObjectStore implements AutoCloseable {
 
   private final HttpServer server;
   private final ExecutorService threads = Executors.newCachedThreadPool();
-  private volatile Function<String, Fault> faults = request -> Fault.NONE;
+  private volatile Function<String, Fault> faults = _ -> Fault.NONE;
 
   static {
     // these come first in the SDK's chain, so it looks nowhere else

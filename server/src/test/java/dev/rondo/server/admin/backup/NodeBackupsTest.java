@@ -117,7 +117,7 @@ final class NodeBackupsTest {
     for (int i = steps.length - 1; i >= 0; i--) {
       Step step = steps[i];
       Completion<Optional<Written>> next = done;
-      done = Completions.then(next, answered -> backups.step(NAME, step, next));
+      done = Completions.then(next, _ -> backups.step(NAME, step, next));
     }
     backups.prepare(NAME, PLAIN, done);
     return last;

@@ -79,7 +79,7 @@ final class S3RepositoryTest {
   private void verifyTheOnlyBackup() throws IOException {
     List<BackupSet> all = BackupSet.all(List.of(repository));
     assertThat(all).singleElement().matches(BackupSet::isComplete);
-    OpenBackup.of(all.get(0), directory, (activity, bytes, allBytes) -> {}).close();
+    OpenBackup.of(all.getFirst(), directory, (_, _, _) -> {}).close();
     assertThat(directory).isEmptyDirectory();
   }
 
@@ -142,11 +142,10 @@ final class S3RepositoryTest {
     Random random = new Random(seed);
     List<Fault> kinds =
         List.of(Fault.NO_BODY, Fault.HALF_BODY, Fault.INTERNAL_ERROR, Fault.LOST_REPLY);
-    store.fail(
-        request -> random.nextInt(20) == 0 ? kinds.get(random.nextInt(kinds.size())) : Fault.NONE);
+    store.fail(_ -> random.nextInt(20) == 0 ? kinds.get(random.nextInt(kinds.size())) : Fault.NONE);
     for (int round = 0; round < Effort.of(3, 40); round++) {
       store.objects.keySet().stream()
-          .filter(key -> random.nextInt(4) == 0)
+          .filter(_ -> random.nextInt(4) == 0)
           .forEach(key -> store.archived.put(key, "GLACIER"));
       assertThatCode(
               () -> {
@@ -176,7 +175,7 @@ final class S3RepositoryTest {
     try (FaultyObjectStore encrypted = new FaultyObjectStore(server);
         Repository trusting = open(encrypted, directory.resolve("ca.crt").toString());
         Repository other = open(encrypted, "")) {
-      encrypted.fail(request -> encrypted.requests.size() == 1 ? Fault.HALF_BODY : Fault.NONE);
+      encrypted.fail(_ -> encrypted.requests.size() == 1 ? Fault.HALF_BODY : Fault.NONE);
       assertThat(trusting.parts()).isEmpty();
       if (Effort.of(0, 1) > 0) { // the retries take ten seconds
         assertThatThrownBy(other::parts).hasMessageContaining("backup-s3-ca-cert-file");

@@ -73,6 +73,6 @@ final class BigKeysTest {
       assertThat(keys.largest(10_000)).hasSizeLessThanOrEqualTo(BigKeys.MAX_KEYS);
     }
     keys.put(key("largest"), string(2 * LARGE));
-    assertThat(keys.largest(1).get(0).key()).isEqualTo(key("largest"));
+    assertThat(keys.largest(1).getFirst().key()).isEqualTo(key("largest"));
   }
 }

@@ -48,9 +48,9 @@ final class LoadMeterTest {
     assertThat(load.operations()).isCloseTo(100, within(100 * TOLERANCE));
     assertThat(load.bytes()).isCloseTo(25_000, within(25_000 * TOLERANCE));
     assertThat(load.slots()).hasSize(1);
-    assertThat(load.slots().get(0).slot()).isEqualTo(key.slot());
-    assertThat(load.slots().get(0).operations()).isEqualTo(load.operations());
-    assertThat(load.keys().get(0).key()).isEqualTo(key);
+    assertThat(load.slots().getFirst().slot()).isEqualTo(key.slot());
+    assertThat(load.slots().getFirst().operations()).isEqualTo(load.operations());
+    assertThat(load.keys().getFirst().key()).isEqualTo(key);
     run(100, 300, key, 250);
     assertThat(meter.load(10).operations()).isCloseTo(100, within(100 * TOLERANCE));
   }
@@ -63,9 +63,9 @@ final class LoadMeterTest {
     }
     LoadMeter.Load load = meter.load(3);
     assertThat(load.keys()).hasSize(3);
-    assertThat(load.keys().get(0).key()).isEqualTo(key("hot"));
+    assertThat(load.keys().getFirst().key()).isEqualTo(key("hot"));
     assertThat(load.slots()).hasSize(3);
-    assertThat(load.slots().get(0).slot()).isEqualTo(key("hot").slot());
+    assertThat(load.slots().getFirst().slot()).isEqualTo(key("hot").slot());
   }
 
   @Test

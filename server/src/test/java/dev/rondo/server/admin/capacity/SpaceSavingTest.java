@@ -38,7 +38,7 @@ final class SpaceSavingTest {
     sketch.add("a", 4);
     sketch.add("b", 1);
     sketch.fade(0.5);
-    assertThat(sketch.heaviest(2).get(0).weight()).isEqualTo(2);
+    assertThat(sketch.heaviest(2).getFirst().weight()).isEqualTo(2);
     sketch.fade(0.01);
     assertThat(sketch.heaviest(2)).extracting(SpaceSaving.Estimate::item).containsExactly("a");
   }

@@ -30,7 +30,7 @@ class NodeMetadataTest {
   }
 
   private static SharedSettings settings(Metadata metadata, Config config) {
-    SharedSettings settings = new SharedSettings(metadata, config, changes -> {});
+    SharedSettings settings = new SharedSettings(metadata, config, _ -> {});
     settings.start();
     return settings;
   }
@@ -86,9 +86,9 @@ class NodeMetadataTest {
   void sharedSettingIsAppliedOnceAndCanBeTakenBack() {
     Config config = Config.defaults();
     config.set("timeout", "5");
-    var unused = settings(two, config);
+    var _ = settings(two, config);
     SharedSettings first = settings(one, Config.defaults());
-    first.share(List.of(new Config.Change("TIMEOUT", "7")), any -> true);
+    first.share(List.of(new Config.Change("TIMEOUT", "7")), _ -> true);
     one.put(Namespace.SETTINGS, "of-a-later-version", "1");
     exchange();
     assertThat(config.format("timeout")).contains("7");
@@ -106,7 +106,7 @@ class NodeMetadataTest {
     assertThatThrownBy(() ->
             first.share(
                 List.of(new Config.Change("timeout", "7"), new Config.Change("hz", "x")),
-                any -> true))
+                _ -> true))
         .isInstanceOf(ConfigException.class);
     assertThat(first.values()).isEmpty();
   }

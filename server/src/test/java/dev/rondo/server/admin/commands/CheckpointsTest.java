@@ -48,7 +48,7 @@ final class CheckpointsTest {
   void allNamesAreOnTheDiskWhenItIsComplete() throws IOException {
     Checkpoints checkpoints = checkpoints(CheckpointsTest::copy);
     List<Path> forced = ForcedPaths.of(() -> save(checkpoints));
-    Path complete = directory.resolve(names().get(0));
+    Path complete = directory.resolve(names().getFirst());
     assertThat(forced)
         .contains(complete.resolveSibling(complete.getFileName() + Checkpoints.UNFINISHED))
         .endsWith(directory);
@@ -74,13 +74,13 @@ final class CheckpointsTest {
   @Test
   void oneAtATimeIsWritten() {
     Checkpoints checkpoints = checkpoints(CheckpointsTest::copy);
-    assertThat(checkpoints.start(failure -> {})).isTrue();
+    assertThat(checkpoints.start(_ -> {})).isTrue();
     assertThat(checkpoints.status().inProgress()).isTrue();
-    assertThat(checkpoints.start(failure -> {})).isFalse();
+    assertThat(checkpoints.start(_ -> {})).isFalse();
     work.remove().run();
     assertThat(work).isEmpty();
     assertThat(checkpoints.status().inProgress()).isFalse();
-    assertThat(checkpoints.start(failure -> {})).isTrue();
+    assertThat(checkpoints.start(_ -> {})).isTrue();
   }
 
   @Test
@@ -90,7 +90,7 @@ final class CheckpointsTest {
     assertThat(checkpoints.status())
         .isEqualTo(new Checkpoints.Status(false, begin, true, -1, -1, 0, 0));
     clock.advanceMillis(100);
-    checkpoints.start(failure -> {});
+    checkpoints.start(_ -> {});
     assertThat(checkpoints.status())
         .isEqualTo(new Checkpoints.Status(true, begin, true, -1, begin + 100, 0, 0));
     clock.advanceMillis(20);
@@ -105,7 +105,7 @@ final class CheckpointsTest {
     Checkpoints checkpoints =
         checkpoints(target -> {
           copy(target);
-          if (fails.get(0)) {
+          if (fails.getFirst()) {
             throw StoreException.diskFull("no room");
           }
         });
@@ -144,10 +144,10 @@ final class CheckpointsTest {
             CheckpointsTest::copy,
             () -> 0,
             clock,
-            task -> {
+            _ -> {
               throw new RejectedExecutionException("closed");
             });
-    assertThatThrownBy(() -> checkpoints.start(failure -> {}))
+    assertThatThrownBy(() -> checkpoints.start(_ -> {}))
         .isInstanceOf(RejectedExecutionException.class);
     assertThat(checkpoints.status().inProgress()).isFalse();
     assertThat(checkpoints.status().lastSucceeded()).isFalse();
@@ -164,7 +164,7 @@ final class CheckpointsTest {
         });
     changes.set(5);
     for (long unsaved : List.of(7L, 2L)) {
-      checkpoints.start(failure -> {});
+      checkpoints.start(_ -> {});
       work.remove().run();
       assertThat(checkpoints.unsavedChanges()).isEqualTo(unsaved);
     }
@@ -173,7 +173,7 @@ final class CheckpointsTest {
   @Test
   void aRewriteOfTheLogShowsItsProgressAndItsFailure() {
     Checkpoints checkpoints =
-        checkpoints(target -> {
+        checkpoints(_ -> {
           throw new IllegalStateException("the disk is full");
         });
     checkpoints.startLogRewrite();

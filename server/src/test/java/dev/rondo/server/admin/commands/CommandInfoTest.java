@@ -147,7 +147,7 @@ final class CommandInfoTest {
         name,
         arity,
         CommandGroup.GENERIC,
-        call -> {
+        _ -> {
           throw new AssertionError("is never run");
         });
   }

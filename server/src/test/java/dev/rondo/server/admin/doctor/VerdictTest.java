@@ -191,7 +191,7 @@ class VerdictTest {
 
   private void factsOfAll(String before, String after) {
     Facts each = JsonReader.read(FACTS.replace(before, after), Facts.class);
-    facts = ids("123").stream().collect(Collectors.toMap(id -> id, id -> each));
+    facts = ids("123").stream().collect(Collectors.toMap(id -> id, _ -> each));
   }
 
   @Test
@@ -309,7 +309,7 @@ class VerdictTest {
     Verdict verdict = withThirdNode("warming-up");
     assertThat(verdict.safe()).isTrue();
     assertThat(mayStop(verdict)).isEqualTo("nny");
-    assertThat(verdict.nodes().get(0).reason()).isEqualTo("n3 is still warming up.");
+    assertThat(verdict.nodes().getFirst().reason()).isEqualTo("n3 is still warming up.");
   }
 
   @Test
@@ -329,7 +329,8 @@ class VerdictTest {
     factsOfAll("\"settings\"", "\"min-replicas\":2,\"settings\"");
     assertThat(verdict("uuu", "123").safe()).isFalse();
     assertThat(mayStop(verdict("uuu", "123"))).isEqualTo("nnn");
-    assertThat(verdict("uud", "123").findings().get(0).finding()).isEqualTo("min-replicas-unmet");
+    assertThat(verdict("uud", "123").findings().getFirst().finding())
+        .isEqualTo("min-replicas-unmet");
   }
 
   @Test

@@ -40,7 +40,7 @@ class AdminServerTest {
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             null,
             () -> text.get(),
-            Map.of("/health", query -> health),
+            Map.of("/health", _ -> health),
             AdminServerTest::notFound);
   }
 

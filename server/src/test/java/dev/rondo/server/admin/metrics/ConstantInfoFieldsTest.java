@@ -36,7 +36,7 @@ class ConstantInfoFieldsTest {
           .lines()
           .map(line -> line.split(":", 2))
           .filter(field -> field.length == 2 && !field[0].equals("rondo_as_one_server"))
-          .forEach(field -> values.computeIfAbsent(field[0], k -> new TreeSet<>()).add(field[1]));
+          .forEach(field -> values.computeIfAbsent(field[0], _ -> new TreeSet<>()).add(field[1]));
     }
     List<String> listed = listedPatterns();
 
@@ -69,7 +69,7 @@ class ConstantInfoFieldsTest {
       case "SortedMap" -> new TreeMap<>();
       case "Map" ->
           Arrays.stream(AccessLog.Reason.values())
-              .collect(Collectors.toMap(reason -> reason, reason -> random.nextLong()));
+              .collect(Collectors.toMap(reason -> reason, _ -> random.nextLong()));
       case "Percentiles", "TlsReport" -> null;
       default -> {
         Class<?>[] types =

@@ -29,7 +29,7 @@ class LatencyMonitorTest {
 
     assertThat(monitor.histories())
         .containsExactly(new History("command", List.of(new Sample(1, 9), new Sample(3, 6)), 9));
-    assertThat(monitor.histories().get(0).latest()).isEqualTo(new Sample(3, 6));
+    assertThat(monitor.histories().getFirst().latest()).isEqualTo(new Sample(3, 6));
   }
 
   @Test
@@ -48,7 +48,7 @@ class LatencyMonitorTest {
       observe(i, 10);
     }
 
-    History history = monitor.histories().get(0);
+    History history = monitor.histories().getFirst();
     assertThat(history.samples()).hasSize(LatencyMonitor.MAX_SAMPLES).startsWith(new Sample(1, 10));
     assertThat(history.maxMillis()).isEqualTo(100);
   }
@@ -84,7 +84,7 @@ class LatencyMonitorTest {
     observe(1_048, 10);
     observe(1_060, 20);
 
-    assertThat(LatencyReport.graph(monitor.histories().get(0), 1_062))
+    assertThat(LatencyReport.graph(monitor.histories().getFirst(), 1_062))
         .isEqualTo(
             String.join(
                 "\n",

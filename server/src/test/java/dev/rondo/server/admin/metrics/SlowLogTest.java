@@ -64,21 +64,23 @@ class SlowLogTest {
   void keepsThirtyTwoArguments() {
     add(IntStream.range(0, 32).mapToObj(Integer::toString).toArray(String[]::new));
 
-    assertThat(texts(log.latest(1).get(0))).hasSize(32).endsWith("30", "31");
+    assertThat(texts(log.latest(1).getFirst())).hasSize(32).endsWith("30", "31");
   }
 
   @Test
   void cutsFurtherArguments() {
     add(IntStream.range(0, 33).mapToObj(Integer::toString).toArray(String[]::new));
 
-    assertThat(texts(log.latest(1).get(0))).hasSize(32).endsWith("30", "... (2 more arguments)");
+    assertThat(texts(log.latest(1).getFirst()))
+        .hasSize(32)
+        .endsWith("30", "... (2 more arguments)");
   }
 
   @Test
   void cutsLongArguments() {
     add("x".repeat(128), "y".repeat(129), "z".repeat(1_128));
 
-    assertThat(texts(log.latest(1).get(0)))
+    assertThat(texts(log.latest(1).getFirst()))
         .containsExactly(
             "x".repeat(128),
             "y".repeat(128) + "... (1 more bytes)",
@@ -91,6 +93,6 @@ class SlowLogTest {
     log.add(1, 1, arguments, "", "");
     arguments[0][0] = 'b';
 
-    assertThat(texts(log.latest(1).get(0))).containsExactly("a");
+    assertThat(texts(log.latest(1).getFirst())).containsExactly("a");
   }
 }

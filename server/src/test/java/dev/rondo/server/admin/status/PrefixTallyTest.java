@@ -112,7 +112,7 @@ class PrefixTallyTest {
             {"database":2,"prefix":"app:","keys":10,"bytes":1000,"without-ttl":10}],\
             "sampled":4,"keys":45,"bytes":3900,"unseen-keys":5,"unseen-bytes":0}\
             """);
-    assertThat(Prefixes.ofCluster(List.of(own, own), 2, group -> true).groups())
+    assertThat(Prefixes.ofCluster(List.of(own, own), 2, _ -> true).groups())
         .isEqualTo(own.groups());
   }
 }

@@ -495,7 +495,7 @@ final class ClusterCommandsTest {
     assertThat(client.run("CLUSTER", "KEYSLOT", "{tag}1")).isEqualTo(":8338\r\n");
     assertThat(client.run("CLUSTER", "COUNTKEYSINSLOT", "8338")).isEqualTo(":" + keys + "\r\n");
     List<String> shown = client.run("CLUSTER", "GETKEYSINSLOT", "8338", "1200").lines().toList();
-    assertThat(shown.get(0)).isEqualTo("*1200");
+    assertThat(shown.getFirst()).isEqualTo("*1200");
     assertThat(shown.stream().filter(line -> line.startsWith("{tag}")).distinct()).hasSize(1200);
   }
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class SlotMovesTest {
   private final ClusterFixture cluster = new ClusterFixture();
-  private final Clients clients = new Clients(unused -> List.of());
+  private final Clients clients = new Clients(_ -> List.of());
   private ClusterReport report = cluster.report();
   private final SlotMoves moves = new SlotMoves(clients.sessions, () -> report);
 

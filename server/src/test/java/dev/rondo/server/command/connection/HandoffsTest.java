@@ -24,7 +24,7 @@ class HandoffsTest {
   }
 
   private String offer(String host) {
-    Handoffs.offer(client.session(), 7, connection -> new NodeAddress(host, 6379));
+    Handoffs.offer(client.session(), 7, _ -> new NodeAddress(host, 6379));
     return client.takePushed();
   }
 

@@ -65,7 +65,7 @@ class SiblingCommandsTest {
   }
 
   private void put(String key, Entry entry) {
-    mutate(key, stored -> Outcome.put(true, entry));
+    mutate(key, _ -> Outcome.put(true, entry));
   }
 
   private void mutate(String key, Mutation<Boolean> mutation) {

@@ -93,7 +93,7 @@ final class EncodingsTest {
     "1, 8200, quicklist",
   })
   void ofLists(int elements, int bytes, String encoding) {
-    run(elements, i -> List.of("e".repeat(bytes)), "RPUSH", "k");
+    run(elements, _ -> List.of("e".repeat(bytes)), "RPUSH", "k");
     assertThat(encoding("k")).isEqualTo(encoding);
   }
 

@@ -32,7 +32,7 @@ final class KeyTranscriptsTest {
                 CommandHarness.DATABASES,
                 clock,
                 RandomGenerator.getDefault(),
-                key -> 0,
+                _ -> 0,
                 timers,
                 timers)
             .rows());

@@ -86,7 +86,7 @@ final class KeysClient implements Timer, LogSync {
   @Override
   public void after(long millis, Runnable task) {
     assertThat(millis).isPositive();
-    timer.computeIfAbsent(clock.millis() + millis, at -> new ArrayList<>()).add(task);
+    timer.computeIfAbsent(clock.millis() + millis, _ -> new ArrayList<>()).add(task);
   }
 
   /** Lets the log reach the disk. */

@@ -131,7 +131,7 @@ final class MemoryStore implements Store, StoreTransaction.Rows {
   }
 
   private Map<Key, Entry> at(Key key) {
-    return rows.computeIfAbsent(position(key), position -> new HashMap<>());
+    return rows.computeIfAbsent(position(key), _ -> new HashMap<>());
   }
 
   @Override

@@ -41,7 +41,8 @@ final class ScanTest {
     List<String> reply = bulks(client.run("scan", "0", "COUNT", "100"));
     assertThat(reply).hasSize(1 + 100);
     assertThat(client.run("scan", "0", "COUNT", "100", "MATCH", "nothing"))
-        .isEqualTo("*2\r\n$%d\r\n%s\r\n*0\r\n".formatted(reply.get(0).length(), reply.get(0)));
+        .isEqualTo(
+            "*2\r\n$%d\r\n%s\r\n*0\r\n".formatted(reply.getFirst().length(), reply.getFirst()));
   }
 
   @Test
@@ -57,7 +58,7 @@ final class ScanTest {
   @Test
   void aCursorOutlivesTheNode() {
     KeysClient client = withKeys(new MemoryStore(3), 100);
-    String cursor = bulks(client.run("scan", "0", "COUNT", "50")).get(0);
+    String cursor = bulks(client.run("scan", "0", "COUNT", "50")).getFirst();
     KeysClient restarted = withKeys(new MemoryStore(3), 100);
     assertThat(restarted.run("scan", cursor, "COUNT", "50"))
         .isEqualTo(client.run("scan", cursor, "COUNT", "50"));
@@ -141,7 +142,7 @@ final class ScanTest {
     assertThat(store.releaseChunk()).isTrue();
     assertThat(store.releaseChunk()).isFalse();
     assertThat(replies).hasSize(1);
-    assertThat(new TreeSet<>(bulks(replies.get(0)))).isEqualTo(names(2500));
+    assertThat(new TreeSet<>(bulks(replies.getFirst()))).isEqualTo(names(2500));
   }
 
   @Test
@@ -167,7 +168,7 @@ final class ScanTest {
   private static List<Long> frequencies(KeysClient client, int draws) {
     return List.copyOf(
         IntStream.range(0, draws)
-            .mapToObj(i -> client.run("randomkey"))
+            .mapToObj(_ -> client.run("randomkey"))
             .collect(Collectors.groupingBy(key -> key, Collectors.counting()))
             .values());
   }
@@ -206,7 +207,7 @@ final class ScanTest {
       List<String> command = new ArrayList<>(List.of("scan", cursor));
       command.addAll(List.of(options));
       List<String> reply = bulks(client.run(command.toArray(String[]::new)));
-      cursor = reply.get(0);
+      cursor = reply.getFirst();
       shown.addAll(reply.subList(1, reply.size()));
       calls++;
     } while (!cursor.equals("0"));

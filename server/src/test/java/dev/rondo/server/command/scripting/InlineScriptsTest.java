@@ -49,7 +49,7 @@ final class InlineScriptsTest {
     log.start();
     logger.addAppender(log);
     try {
-      var unused =
+      var _ =
           secondCall(
               "pcall(redis.log, redis.LOG_WARNING, ARGV[1]) redis.call('get', 'undeclared')");
     } finally {

@@ -67,7 +67,7 @@ final class ScriptingNode implements AutoCloseable {
     rows.addAll(
         new PubSubCommands(
                 new Subscriptions(),
-                (kind, channel, message) -> messages.add(Bytes.text(message)),
+                (_, _, message) -> messages.add(Bytes.text(message)),
                 () -> false,
                 false)
             .rows());

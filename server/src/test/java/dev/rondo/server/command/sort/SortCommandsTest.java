@@ -66,7 +66,7 @@ final class SortCommandsTest {
   @Test
   void changesOfKeysArePublished() {
     byte[][] arguments = Stream.of("SORT", "k", "STORE", "d").map(Bytes::of).toArray(byte[][]::new);
-    assertThat(new SortCommands().rows().get(0).keyUses(arguments))
+    assertThat(new SortCommands().rows().getFirst().keyUses(arguments))
         .containsExactly(
             new KeyUse(1, List.of("RO", "access")), new KeyUse(3, List.of("OW", "update")));
   }
@@ -83,7 +83,7 @@ final class SortCommandsTest {
   })
   void keysOfACall(String line, String positions) {
     byte[][] arguments = Stream.of(line.split(" ")).map(Bytes::of).toArray(byte[][]::new);
-    CommandSpec sort = new SortCommands().rows().get(0);
+    CommandSpec sort = new SortCommands().rows().getFirst();
     assertThat(sort.keyPositions(arguments).stream().map(String::valueOf))
         .containsExactly(positions.split(" "));
   }

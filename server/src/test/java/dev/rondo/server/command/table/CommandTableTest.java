@@ -16,7 +16,7 @@ class CommandTableTest {
   private static final List<CommandSpec> ROWS = List.of(GET, SET);
 
   private static CommandSpec row(String name) {
-    return CommandSpec.named(name, -1, CommandGroup.STRING, call -> {});
+    return CommandSpec.named(name, -1, CommandGroup.STRING, _ -> {});
   }
 
   private static byte[][] words(String... words) {

@@ -59,12 +59,7 @@ final class TransactionCommandsTest {
             new StringCommands(() -> MAX_STRING_BYTES).rows(),
             new BitmapCommands(() -> MAX_STRING_BYTES).rows(),
             new KeyCommands(
-                    CommandHarness.DATABASES,
-                    clock,
-                    new Random(1),
-                    key -> 0,
-                    (millis, task) -> {},
-                    SYNCED)
+                    CommandHarness.DATABASES, clock, new Random(1), _ -> 0, (_, _) -> {}, SYNCED)
                 .rows(),
             new ConnectionCommands(
                     () -> "7.2.5",

@@ -42,12 +42,12 @@ final class CoalescingTest {
 
   @Test
   void lightLoadIsServedAtOnce() {
-    assertThat(run(60, interval -> 1_500)).isZero();
+    assertThat(run(60, _ -> 1_500)).isZero();
   }
 
   @Test
   void manyIndependentRequestsAreCoalesced() {
-    assertThat(run(60, interval -> 4_000)).isGreaterThan(0.9);
+    assertThat(run(60, _ -> 4_000)).isGreaterThan(0.9);
   }
 
   @Test
@@ -57,7 +57,7 @@ final class CoalescingTest {
 
   @Test
   void waitingClientsThatJoinAreNoticedWithinACycle() {
-    run(10, interval -> 4_000);
+    run(10, _ -> 4_000);
     run(4, CoalescingTest::waitingClients);
 
     assertThat(run(10, CoalescingTest::waitingClients)).isLessThan(0.05);
@@ -66,17 +66,17 @@ final class CoalescingTest {
   @Test
   void coalescingReturnsWhenTheWaitingClientsHaveLeft() {
     run(120, CoalescingTest::waitingClients);
-    run((int) (Coalescing.MAX_BACKOFF_NANOS / SECOND_NANOS), interval -> 10_000);
+    run((int) (Coalescing.MAX_BACKOFF_NANOS / SECOND_NANOS), _ -> 10_000);
 
-    assertThat(run(10, interval -> 10_000)).isGreaterThan(0.9);
+    assertThat(run(10, _ -> 10_000)).isGreaterThan(0.9);
   }
 
   @Test
   void settingOfZeroEndsItWithinACycle() {
-    run(10, interval -> 10_000);
+    run(10, _ -> 10_000);
     configuredNanos = 0;
-    run(4, interval -> 10_000);
+    run(4, _ -> 10_000);
 
-    assertThat(run(10, interval -> 10_000)).isZero();
+    assertThat(run(10, _ -> 10_000)).isZero();
   }
 }

@@ -103,7 +103,7 @@ final class FlowControlTest {
     pass(client, 0);
 
     for (int i = 0; i < 3; i++) {
-      IntStream.range(0, 20).forEach(read -> socket.clientReads(4096));
+      IntStream.range(0, 20).forEach(_ -> socket.clientReads(4096));
       pass(client, FlowControl.MAX_STREAM_PAUSE_SECONDS);
       assertThat(client.isOpen()).isTrue();
     }

@@ -94,7 +94,7 @@ final class LanesTest implements CommandRouting, Batching {
   public void route(
       Dispatcher same, Command command, Session session, Consistency levels, ReplyTarget target) {
     if (command.spec().hasKeys()) {
-      run(List.of(new CheckedCommand(same, command, null, session, levels, target)), ran -> {});
+      run(List.of(new CheckedCommand(same, command, null, session, levels, target)), _ -> {});
     } else {
       same.runHere(command, session, levels, target);
     }
@@ -121,7 +121,7 @@ final class LanesTest implements CommandRouting, Batching {
   }
 
   private void proceed() {
-    order.startQueued((command, isOldest) -> !isPaused);
+    order.startQueued((_, _) -> !isPaused);
     while (!unsent.isEmpty() && (!replies.contains("") || order.mayOverlap(unsent.element()))) {
       boolean overlaps = replies.contains("");
       Command command = unsent.remove();
@@ -194,7 +194,7 @@ final class LanesTest implements CommandRouting, Batching {
     send("SET {t}a 1", "SET {t}b 1", "INCR {t}a");
     isPaused = true;
     assertThat(finish("SET {t}a")).containsExactly("SET {t}b");
-    Request refused = (Request) running.get("SET {t}b").batch().get(0).target();
+    Request refused = (Request) running.get("SET {t}b").batch().getFirst().target();
     List<Boolean> mayRetry = new ArrayList<>();
     order.beforeRetry(refused.open, mayRetry::add);
     isPaused = false;

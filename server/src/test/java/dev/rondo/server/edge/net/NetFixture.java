@@ -168,10 +168,7 @@ final class NetFixture implements AutoCloseable {
             new CommandReports(
                 CommandObserver.NONE,
                 monitors,
-                new Audit(
-                    (kind, event) -> audited.add(event.action()),
-                    (what, who) -> {},
-                    (what, who) -> {}),
+                new Audit((_, event) -> audited.add(event.action()), (_, _) -> {}, (_, _) -> {}),
                 () -> 0),
             () -> ConsistencyPolicy.of(Consistency.ONE));
     context =
@@ -181,7 +178,7 @@ final class NetFixture implements AutoCloseable {
             sessions,
             monitors,
             new Subscriptions(),
-            closed -> {},
+            _ -> {},
             pause,
             new NoTraffic(),
             new PayloadPool(1 << 20),
@@ -193,9 +190,9 @@ final class NetFixture implements AutoCloseable {
             () -> maxWaitMillis,
             () -> pipelineOverlap ? PipelineOrder.Mode.CONNECTION : PipelineOrder.Mode.STRICT,
             () -> RequestLimits.DEFAULT,
-            session -> new PushLimit(1 << 20, SOFT_PUSH_BYTES, SOFT_PUSH_SECONDS),
+            _ -> new PushLimit(1 << 20, SOFT_PUSH_BYTES, SOFT_PUSH_SECONDS),
             Account.unrestricted(),
-            (session, name) -> {},
+            (_, _) -> {},
             clock);
   }
 
@@ -221,7 +218,7 @@ final class NetFixture implements AutoCloseable {
               }
               out.bulk(new byte[64 << 10]);
             });
-    call.read(call.key(1), (entry, out) -> reply.writeAll(out), entry -> reply);
+    call.read(call.key(1), (_, out) -> reply.writeAll(out), _ -> reply);
   }
 
   private static void bye(Invocation call) {
@@ -294,7 +291,7 @@ final class NetFixture implements AutoCloseable {
               context,
               channel,
               balancer == null ? new LoopBalancer(channel.eventLoop()) : balancer,
-              any -> shared,
+              _ -> shared,
               false);
       channel.pipeline().addLast(connection);
       channels.add(channel);

@@ -35,7 +35,7 @@ class OpenRequestsTest {
   private long openAfter(int ticks, int answers) {
     for (int tick = 0; tick < ticks; tick++) {
       for (int i = 0; i < answers; i++) {
-        var unused = fill();
+        var _ = fill();
         open.changed(-REQUEST);
         openRequests--;
       }
@@ -90,7 +90,7 @@ class OpenRequestsTest {
     for (int tick = 0; tick < 20; tick++) {
       long admitted = fill();
       for (int i = 0; i < 1000; i++) {
-        var unused = open.weigh(busy, get, OpenRequests.FREE_REQUESTS);
+        var _ = open.weigh(busy, get, OpenRequests.FREE_REQUESTS);
       }
       for (int i = 0; i < lightRequests; i++) {
         assertThat(open.weigh(light, get, tick == 0 ? 0 : OpenRequests.FREE_REQUESTS)).isZero();
@@ -139,7 +139,7 @@ class OpenRequestsTest {
 
   @Test
   void nodeThatSlowsDownAdmitsTheWorkOfAFewTicks() {
-    var unused = openAfter(1, 10_000);
+    var _ = openAfter(1, 10_000);
 
     assertThat(openAfter(20, 200)).isEqualTo(200L * OpenRequests.TICKS_OF_WORK);
   }

@@ -54,6 +54,6 @@ class ReservedConnectionsTest {
         IntStream.rangeClosed(0, ReservedConnections.MAX_ADMITTED)
             .mapToObj(i -> connect("" + i, "*0\r\n"))
             .toList();
-    assertThat(all).filteredOn(channel -> !channel.isOpen()).containsExactly(all.get(0));
+    assertThat(all).filteredOn(channel -> !channel.isOpen()).containsExactly(all.getFirst());
   }
 }

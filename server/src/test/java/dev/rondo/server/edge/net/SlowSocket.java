@@ -35,7 +35,7 @@ final class SlowSocket extends EmbeddedChannel {
   /** The client reads up to so many bytes. */
   void clientReads(int bytes) {
     unreadBytes -= Math.min(bytes, unreadBytes);
-    Channel unused = flush();
+    Channel _ = flush();
   }
 
   /** All bytes that the socket has taken, one character each. */

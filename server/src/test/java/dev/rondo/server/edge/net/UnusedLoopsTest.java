@@ -16,7 +16,7 @@ final class UnusedLoopsTest {
             Proxy.newProxyInstance(
                 Store.class.getClassLoader(),
                 new Class<?>[] {Store.class},
-                (store, method, arguments) -> {
+                (_, method, _) -> {
                   if (method.getName().equals("failedCommits")) {
                     return 1L;
                   }

@@ -59,7 +59,7 @@ class PacedHandshakeTest {
     assertThat(signer).hasSize(1);
 
     int steps = turn().size();
-    send(clients.get(0), "finished");
+    send(clients.getFirst(), "finished");
     steps += turn().size();
     assertThat(passed).startsWith("finished").hasSize(HandshakeQueue.STEPS_PER_TURN);
 

@@ -100,7 +100,7 @@ class TlsTest {
   @Test
   void aHandshakeMayTakeAMinuteButNotForEver() {
     EmbeddedChannel client = new EmbeddedChannel();
-    tls.acceptClient(client, name -> {});
+    tls.acceptClient(client, _ -> {});
 
     client.advanceTimeBy(1, TimeUnit.MINUTES);
     client.runPendingTasks();

@@ -69,7 +69,7 @@ final class AwaitedKeysTest {
     assertThat(answers).isEmpty();
     push();
     assertThat(answers).containsExactly(1L, 1L);
-    timers.get(0).run();
+    timers.getFirst().run();
     assertThat(answers).containsExactly(1L, 1L, 0L);
     assertNothingIsAsked();
   }
@@ -77,7 +77,7 @@ final class AwaitedKeysTest {
   @Test
   void oldExpiriesAreNotPublished() {
     await(LIST);
-    timers.get(0).run();
+    timers.getFirst().run();
     assertThat(answers).containsExactly(0L);
     push();
     assertThat(answers).containsExactly(0L);
@@ -95,7 +95,7 @@ final class AwaitedKeysTest {
 
   private void push() {
     Update<Boolean> update =
-        (current, nowMillis) ->
+        (current, _) ->
             Change.edit(
                 true, DataType.LIST, ListItems.of(current).pushing(List.of(new byte[] {1}), true));
     replica

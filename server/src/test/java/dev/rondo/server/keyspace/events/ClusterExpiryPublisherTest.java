@@ -97,7 +97,7 @@ final class ClusterExpiryPublisherTest {
   }
 
   private void tick() {
-    turns.tick(postponedSinceMillis, (key, entry) -> toldLater.add(key));
+    turns.tick(postponedSinceMillis, (key, _) -> toldLater.add(key));
   }
 
   private void takeOver() {

@@ -134,7 +134,8 @@ final class KeyspaceEventsTest {
     return recording(resource).stream()
         .map(scene ->
             dynamicTest(
-                scene.get(0), () -> assertThat(replay(scene)).containsExactlyElementsOf(scene)));
+                scene.getFirst(),
+                () -> assertThat(replay(scene)).containsExactlyElementsOf(scene)));
   }
 
   private static List<List<String>> recording(String resource) throws IOException {
@@ -146,7 +147,7 @@ final class KeyspaceEventsTest {
         if (line.startsWith("# ")) {
           scenes.add(new ArrayList<>());
         }
-        scenes.get(scenes.size() - 1).add(line);
+        scenes.getLast().add(line);
       }
     }
     return scenes;

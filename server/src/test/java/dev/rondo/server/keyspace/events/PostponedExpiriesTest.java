@@ -27,7 +27,7 @@ final class PostponedExpiriesTest {
   private final PostponedExpiries expiries =
       new PostponedExpiries(
           () -> certainMillis,
-          (key, done) -> done.success(row),
+          (_, done) -> done.success(row),
           () -> Instant.ofEpochMilli(nowMillis),
           2000);
 
@@ -42,7 +42,7 @@ final class PostponedExpiriesTest {
   }
 
   private List<Key> afterTick() {
-    expiries.tick((key, ended) -> published.add(key));
+    expiries.tick((key, _) -> published.add(key));
     return published;
   }
 
@@ -76,7 +76,7 @@ final class PostponedExpiriesTest {
   @Test
   void eventsBeyondTheMemoryLimitAreLeftToTheCaller() {
     long postponed =
-        IntStream.range(0, 100).filter(i -> expiries.postpones(KEY, session(1, END))).count();
+        IntStream.range(0, 100).filter(_ -> expiries.postpones(KEY, session(1, END))).count();
     certainMillis = nowMillis;
 
     assertThat(postponed).isBetween(1L, 20L);

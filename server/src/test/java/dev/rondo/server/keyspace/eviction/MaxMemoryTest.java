@@ -43,7 +43,7 @@ class MaxMemoryTest {
 
   private final SettableClock clock = new SettableClock();
   private final CompletableFuture<Boolean> withinLimits = new CompletableFuture<>();
-  private IntPredicate coordinates = slot -> true;
+  private IntPredicate coordinates = _ -> true;
   private Limits limits = limits(0, EvictionPolicy.NOEVICTION, List.of(), List.of());
   private DiskStore store;
   private Replica keyspace;
@@ -113,9 +113,7 @@ class MaxMemoryTest {
   }
 
   private void set(int database, String name, long expireAtMillis) {
-    write(
-        key(database, name),
-        (current, nowMillis) -> Change.putString(true, VALUE.clone(), expireAtMillis));
+    write(key(database, name), (_, _) -> Change.putString(true, VALUE.clone(), expireAtMillis));
   }
 
   private void setMany(int database, String prefix) {
@@ -168,7 +166,7 @@ class MaxMemoryTest {
     clock.advanceMillis(HOUR_MILLIS);
     assertThat(store.idleMillis(key(0, "cold0"))).isNegative();
     setMany(0, "hot");
-    var unused = store.idleMillis(key(0, "hot0")); // moves the time that the store notes for uses
+    var _ = store.idleMillis(key(0, "hot0")); // moves the time that the store notes for uses
     assertThat(left(0, "hot", 0, KEYS)).isEqualTo(KEYS);
 
     evict(limits(bytes() * 7 / 10, EvictionPolicy.ALLKEYS_LRU, List.of(), List.of()));
@@ -193,9 +191,9 @@ class MaxMemoryTest {
   void searchesBeginInTheNodesOwnSlots() {
     Random random = new Random(1);
     assertThat(
-            IntStream.range(0, 200).map(i -> Search.randomSlot(slot -> slot < 4000, random) / 1000))
+            IntStream.range(0, 200).map(_ -> Search.randomSlot(slot -> slot < 4000, random) / 1000))
         .containsOnly(0, 1, 2, 3);
-    assertThat(Search.randomSlot(slot -> false, random)).isNotNegative();
+    assertThat(Search.randomSlot(_ -> false, random)).isNotNegative();
   }
 
   @Test
@@ -281,7 +279,7 @@ class MaxMemoryTest {
       assertThat(maxMemory.refuses(0)).as("%s", policy).isTrue();
     }
 
-    write(key(0, "k0"), (current, nowMillis) -> Change.delete(true));
+    write(key(0, "k0"), (_, _) -> Change.delete(true));
 
     assertThat(maxMemory.refuses(0)).isFalse();
   }

@@ -23,7 +23,7 @@ class BatchWriterTest implements BatchTarget {
   private final Deque<String> errors = new ArrayDeque<>();
   private final Map<Key, Integer> storedSizes = new HashMap<>();
   private final List<String> replies = new ArrayList<>();
-  private Predicate<byte[]> breaksConnection = value -> false;
+  private Predicate<byte[]> breaksConnection = _ -> false;
   private final List<Duration> pauses = new ArrayList<>();
   private boolean isDown;
   private int mostCommands;
@@ -107,7 +107,7 @@ class BatchWriterTest implements BatchTarget {
   @Test
   void commandsInFlightAreSentAgainOnANewConnection() throws IOException {
     int[] reads = {0};
-    breaksConnection = value -> ++reads[0] == 2;
+    breaksConnection = _ -> ++reads[0] == 2;
     for (String name : List.of("a", "b", "c")) {
       write(name, 1);
     }

@@ -334,7 +334,7 @@ class LuaStateTest {
   @Test
   void moreLibrariesThanAreKeptAreLoadedAgain() {
     for (int i = 0; i < 1_001; i++) {
-      var unused =
+      var _ =
           lua.loadLibrary(
               "id" + i,
               "redis.register_function('f', function() return 1 end)"

@@ -57,7 +57,7 @@ class DumpFileTest {
                 keys.add("functions");
               }
             },
-            bytes -> {});
+            _ -> {});
     return payloads;
   }
 
@@ -68,7 +68,7 @@ class DumpFileTest {
     List<byte[]> payloads = read(write(header + STRING), keys);
 
     assertThat(keys).containsExactly("3/k " + 0x7000000000000001L);
-    StringValue value = (StringValue) new RdbPayload().restore(payloads.get(0));
+    StringValue value = (StringValue) new RdbPayload().restore(payloads.getFirst());
     assertThat(value.bytes()).asString(ISO_8859_1).isEqualTo("v");
   }
 
@@ -80,7 +80,7 @@ class DumpFileTest {
     List<byte[]> payloads = read(write("VALKEY080\u00fe\0" + hash), keys);
 
     assertThat(keys).containsExactly("0/h ");
-    HashValue value = (HashValue) new RdbPayload().restore(payloads.get(0));
+    HashValue value = (HashValue) new RdbPayload().restore(payloads.getFirst());
     assertThat(value.fields().stream().map(HashValue.Field::expireAtMillis))
         .containsExactly(5L, Entry.NO_EXPIRY);
   }
@@ -174,7 +174,7 @@ class DumpFileTest {
         (StreamValue)
             codec.restore(codec.dump(codec.restore(payloads.get(keys.indexOf("0/s ") - 1))));
     assertThat(stream.entries()).hasSize(3);
-    assertThat(stream.groups().get(0).pending())
+    assertThat(stream.groups().getFirst().pending())
         .map(each -> new String(each.getValue().consumer(), ISO_8859_1))
         .containsExactly("", "c");
     assertThatThrownBy(() -> codec.restore(payloads.get(keys.indexOf("0/arr ") - 1)))
@@ -220,7 +220,7 @@ class DumpFileTest {
       assertThat(writer.warnings()).hasSize(warnings);
     }
     assertThat(Files.readString(file, ISO_8859_1)).startsWith(header);
-    RestoredValue loaded = new RdbPayload().restore(read(file, new ArrayList<>()).get(0));
+    RestoredValue loaded = new RdbPayload().restore(read(file, new ArrayList<>()).getFirst());
     assertThat(((HashValue) loaded).hasExpiries()).isEqualTo(keepsTtl);
   }
 }

@@ -83,7 +83,7 @@ class RdbCollectionsTest {
       try {
         shown(new RdbPayload().restore(RdbPayloadTest.framed(damaged, 10)));
         read++;
-      } catch (BadPayloadException | UnsupportedRdbTypeException e) {
+      } catch (BadPayloadException | UnsupportedRdbTypeException _) {
         refused++;
       }
     }

@@ -219,9 +219,9 @@ class RdbPayloadTest {
     RestoredValue stream = new StreamValue(List.of(), metadata, List.of());
 
     HashValue plain = (HashValue) version10.restore(version10.dump(hash));
-    assertThat(plain.fields().get(0).hasExpiry()).isFalse();
+    assertThat(plain.fields().getFirst().hasExpiry()).isFalse();
     HashValue whole = (HashValue) version10.restore(new RdbPayload(12).dump(hash));
-    assertThat(whole.fields().get(0).expireAtMillis()).isEqualTo(field.expireAtMillis());
+    assertThat(whole.fields().getFirst().expireAtMillis()).isEqualTo(field.expireAtMillis());
     StreamValue old = (StreamValue) version10.restore(new RdbPayload(9).dump(stream));
     assertThat(old.metadata()).isEqualTo(new StreamMetadata(new StreamId(5, 1), 0, StreamId.MIN));
   }

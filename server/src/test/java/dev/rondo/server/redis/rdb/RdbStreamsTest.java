@@ -90,7 +90,7 @@ class RdbStreamsTest {
         RestoredValue value = new RdbPayload().restore(RdbPayloadTest.framed(damaged, 10));
         assertThat(shown(new RdbPayload().restore(new RdbPayload().dump(value)))).isNotEmpty();
         read++;
-      } catch (BadPayloadException e) {
+      } catch (BadPayloadException _) {
         refused++;
       }
     }

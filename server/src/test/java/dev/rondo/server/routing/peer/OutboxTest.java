@@ -21,7 +21,7 @@ final class OutboxTest {
   private final Outbox<byte[]> outbox =
       new Outbox<>(
           new NodeId(1),
-          (node, command, done) -> {
+          (_, command, done) -> {
             ForwardRequest request = ForwardCodec.decode(command, RequestLimits.DEFAULT);
             batches.add(
                 ((ForwardRequest.Changed) request).keys().stream().map(Bytes::text).toList());

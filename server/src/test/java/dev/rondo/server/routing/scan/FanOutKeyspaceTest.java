@@ -55,7 +55,7 @@ final class FanOutKeyspaceTest {
     String cursor = "0";
     do {
       List<String> reply = bulks(node.run("scan " + cursor + options));
-      cursor = reply.get(0);
+      cursor = reply.getFirst();
       shown.addAll(reply.subList(1, reply.size()));
     } while (!cursor.equals("0"));
     return shown;
@@ -83,7 +83,7 @@ final class FanOutKeyspaceTest {
     do {
       FrontEnd node = cluster.node(calls++ % 5);
       List<String> reply = bulks(node.run("scan " + cursor));
-      cursor = reply.get(0);
+      cursor = reply.getFirst();
       shown.addAll(reply.subList(1, reply.size()));
     } while (!cursor.equals("0"));
     assertThat(shown).containsExactlyInAnyOrderElementsOf(keys);

@@ -50,7 +50,7 @@ class BenchTest {
     final List<Wire> wires = new ArrayList<>();
     final Map<Long, Runnable> events = new HashMap<>();
     final Set<ServerAddress> down = new HashSet<>();
-    BiFunction<Wire, String, @Nullable RedisValue> interception = (wire, command) -> null;
+    BiFunction<Wire, String, @Nullable RedisValue> interception = (_, _) -> null;
     boolean isStalled;
     long millis;
 
@@ -236,7 +236,7 @@ class BenchTest {
   void anErrorInATransactionFailsItsWebRequestOnce() throws IOException {
     mix = Workload.Mix.LIKE;
     servers.interception =
-        (wire, command) -> command.equals("SADD") ? new RedisValue.Failure("OOM") : null;
+        (_, command) -> command.equals("SADD") ? new RedisValue.Failure("OOM") : null;
     assertThat(measure(filled()).errors()).isEqualTo(Map.of("OOM", 5000L));
   }
 
@@ -244,7 +244,7 @@ class BenchTest {
   void aSessionThatAnEarlyStepLacksIsMissing() throws IOException {
     mix = Workload.Mix.SPRING;
     servers.interception =
-        (wire, command) -> command.equals("HGETALL") ? new RedisValue.Whole(0) : null;
+        (_, command) -> command.equals("HGETALL") ? new RedisValue.Whole(0) : null;
     assertThat(measure(filled()).total().missing()).isEqualTo(5000);
   }
 
@@ -284,7 +284,7 @@ class BenchTest {
     Bench bench = filled();
     servers.values.clear();
     servers.interception =
-        (wire, command) -> command.equals("SET") ? new RedisValue.Failure("OOM full") : null;
+        (_, command) -> command.equals("SET") ? new RedisValue.Failure("OOM full") : null;
     BenchReport report = measure(bench);
     assertThat(report.total().missing()).isGreaterThan(4000);
     assertThat(report.writes().lost()).isEqualTo(10);
@@ -348,7 +348,7 @@ class BenchTest {
   @ValueSource(strings = {"MOVED", "ASK"})
   void onlyAClusterClientFollowsRedirections(String kind) throws IOException {
     servers.interception =
-        (wire, command) ->
+        (wire, _) ->
             wire.address.equals(SECOND) && wire.previous.equals("ASKING") == kind.equals("ASK")
                 ? null
                 : new RedisValue.Failure(kind + " 1 second:2");

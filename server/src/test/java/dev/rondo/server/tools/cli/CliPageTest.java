@@ -55,7 +55,7 @@ class CliPageTest {
 
   private final CommandLine root =
       RondoCli.create(
-          config -> {
+          _ -> {
             throw new AssertionError("no command runs");
           },
           Map.of());

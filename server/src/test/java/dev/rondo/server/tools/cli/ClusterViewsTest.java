@@ -158,7 +158,7 @@ class ClusterViewsTest {
   private int run(String command, String... more) {
     CommandLine line =
         RondoCli.create(
-            config -> {
+            _ -> {
               throw new AssertionError("no node is to be started");
             },
             Map.of());

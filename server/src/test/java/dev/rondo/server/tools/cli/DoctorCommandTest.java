@@ -22,7 +22,7 @@ class DoctorCommandTest {
     StringWriter err = new StringWriter();
     CommandLine line =
         RondoCli.create(
-            config -> {
+            _ -> {
               throw new AssertionError("no node is to be started");
             },
             Map.of(),

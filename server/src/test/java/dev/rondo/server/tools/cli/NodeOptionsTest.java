@@ -13,7 +13,7 @@ class NodeOptionsTest {
   void thePortComesFromTheEnvironmentUnlessItIsAServiceLink(String variable, int port) {
     CommandLine line =
         RondoCli.create(
-            config -> {
+            _ -> {
               throw new AssertionError("starts no node");
             },
             Map.of("RONDO_PORT", variable));

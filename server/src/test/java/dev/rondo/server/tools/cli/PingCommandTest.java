@@ -28,7 +28,7 @@ class PingCommandTest {
   private int ping(int port, String... more) {
     CommandLine line =
         RondoCli.create(
-            config -> {
+            _ -> {
               throw new AssertionError("no node is to be started");
             },
             Map.of());

@@ -41,7 +41,7 @@ class PlanCommandTest {
   }
 
   private static int nodes(String options) {
-    return figures(plan(0, options + " --json"), "nodes").get(0);
+    return figures(plan(0, options + " --json"), "nodes").getFirst();
   }
 
   /** The values of a field: that of the high end comes first. */

@@ -98,7 +98,7 @@ class RondoCliTest {
 
   @Test
   void namesAnAddressThatClientsCanUseWhenItListensOnAll() {
-    run(config -> new StoppedNode(new InetSocketAddress(7777)), Map.of(), "server");
+    run(_ -> new StoppedNode(new InetSocketAddress(7777)), Map.of(), "server");
 
     assertThat(out.toString()).startsWith("rondo ready on 127.0.0.1:7777 (");
   }
@@ -134,7 +134,7 @@ class RondoCliTest {
   void saysInOneLineWhyANodeDoesNotStart() {
     int code =
         run(
-            config -> {
+            _ -> {
               throw new BindException("port 6379 is taken");
             },
             Map.of(),
@@ -148,7 +148,7 @@ class RondoCliTest {
   void showsTheTraceOfAProgrammersError() {
     int code =
         run(
-            config -> {
+            _ -> {
               throw new IllegalStateException("a bug");
             },
             Map.of(),
@@ -233,7 +233,7 @@ class RondoCliTest {
 
   @Test
   void listOfCommandsHasWholeSentences() {
-    RondoCli.create(config -> new StoppedNode(), Map.of())
+    RondoCli.create(_ -> new StoppedNode(), Map.of())
         .getSubcommands()
         .forEach((name, command) ->
             assertThat(command.getCommandSpec().usageMessage().description()[0])

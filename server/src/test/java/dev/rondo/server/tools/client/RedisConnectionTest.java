@@ -86,7 +86,7 @@ class RedisConnectionTest {
         .isEqualTo(encoded.getBytes(ISO_8859_1));
     answer(encoded);
 
-    assertThat(answers.get().get(0).items().get(0).bytes()).isEqualTo(value);
+    assertThat(answers.get().getFirst().items().getFirst().bytes()).isEqualTo(value);
   }
 
   @Test

@@ -40,13 +40,13 @@ final class ValueReaderTest {
         new ValueReader(server)
             .read(
                 List.of(new Key(0, new byte[] {'k'})),
-                (key, payload, expiry) ->
+                (_, payload, expiry) ->
                     reads.add(new Read(new String(payload, ISO_8859_1), expiry)));
       }
       redis.get();
     }
     assertThat(reads).hasSize(1);
-    return reads.get(0);
+    return reads.getFirst();
   }
 
   private static Void answer(ServerSocket port, Map<String, String> replies) throws IOException {

@@ -56,7 +56,7 @@ final class RestoreTest {
 
     private void mutate(Key key, Entry entry) {
       CompletableFuture<Boolean> done = new CompletableFuture<>();
-      store.mutate(key, stored -> Mutation.Outcome.put(true, entry), completing(done));
+      store.mutate(key, _ -> Mutation.Outcome.put(true, entry), completing(done));
       done.join();
     }
 
@@ -111,7 +111,7 @@ final class RestoreTest {
             @Override
             public void put(Key key, byte[] row) {
               restored
-                  .computeIfAbsent(key.database(), any -> new TreeMap<>())
+                  .computeIfAbsent(key.database(), _ -> new TreeMap<>())
                   .put(
                       new String(key.bytes(), UTF_8),
                       EntryCodec.decode(ByteCursor.wrap(row)).entry());
@@ -122,7 +122,7 @@ final class RestoreTest {
               return restored.values().stream().mapToLong(Map::size).sum();
             }
           };
-      return new Restore(target, clock, bytes -> {}, (done, bytes, fraction) -> {}).run(keys);
+      return new Restore(target, clock, _ -> {}, (_, _, _) -> {}).run(keys);
     }
   }
 

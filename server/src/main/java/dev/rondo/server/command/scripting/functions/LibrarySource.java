@@ -64,7 +64,7 @@ public record LibrarySource(String name, byte[] body, byte[] code) {
   private static byte[][] words(byte[] line) {
     try {
       return InlineArguments.split(line);
-    } catch (ProtocolException e) {
+    } catch (ProtocolException _) {
       throw new CommandException("ERR Invalid library metadata");
     }
   }

@@ -46,7 +46,7 @@ final class AfterCommit {
       CompletableFuture<Boolean> arrived = new CompletableFuture<>();
       whenArrived.accept(() -> arrived.complete(true));
       if (!arrived.isDone()) {
-        var unused = arrived.thenRun(() -> run(then));
+        var _ = arrived.thenRun(() -> run(then));
         return;
       }
     }

@@ -111,7 +111,7 @@ public final class Execution {
    */
   static Execution inline(Consistency consistency) {
     AfterCommit nothing = new AfterCommit(new ScratchMemory(bytes -> bytes <= 0), Runnable::run);
-    Execution execution = new Execution(consistency, bytes -> true, () -> {}, () -> true, nothing);
+    Execution execution = new Execution(consistency, _ -> true, () -> {}, () -> true, nothing);
     execution.isInline = true;
     return execution;
   }

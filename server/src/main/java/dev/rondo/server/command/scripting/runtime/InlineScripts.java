@@ -97,7 +97,7 @@ public final class InlineScripts {
       history.backoffCalls--;
       return false;
     }
-    return !threads.usesSlot(keys.get(0).slot());
+    return !threads.usesSlot(keys.getFirst().slot());
   }
 
   private History historyOf(String name) {
@@ -108,7 +108,7 @@ public final class InlineScripts {
     if (histories.size() >= MAX_KNOWN) {
       histories.clear();
     }
-    return histories.computeIfAbsent(name, first -> new History());
+    return histories.computeIfAbsent(name, _ -> new History());
   }
 
   /** One call of a script, to be passed to a keyspace as both the work and its completion. */

@@ -71,14 +71,14 @@ final class ScriptQueue {
       return false;
     }
     waitingCount++;
-    waiting.computeIfAbsent(task.lane(), lane -> new ArrayDeque<>()).add(task);
+    waiting.computeIfAbsent(task.lane(), _ -> new ArrayDeque<>()).add(task);
     return true;
   }
 
   /** Adds a task before the others of its lane. */
   void addFirst(Task task) {
     waitingCount++;
-    waiting.computeIfAbsent(task.lane(), lane -> new ArrayDeque<>()).addFirst(task);
+    waiting.computeIfAbsent(task.lane(), _ -> new ArrayDeque<>()).addFirst(task);
   }
 
   /** The first tasks that wait in a lane. */

@@ -180,7 +180,7 @@ final class ScriptRun<T extends @Nullable Object>
     Consistency levels = execution.consistency();
     OpenTransaction transaction = transaction();
     group = groupOf(isAlone ? List.of() : candidates());
-    var unused = this.<Done>await(transaction::begin);
+    var _ = this.<Done>await(transaction::begin);
     ScratchView view = transaction.newView();
     workNanos = scriptThreads.nanoTime();
     try {
@@ -230,7 +230,7 @@ final class ScriptRun<T extends @Nullable Object>
               committed.failure(cause);
               ended.complete(true);
             }));
-    boolean unused = isDoneInTime(ended, this::holdsUpARetry);
+    boolean _ = isDoneInTime(ended, this::holdsUpARetry);
   }
 
   private boolean holdsUpARetry() {
@@ -334,7 +334,7 @@ final class ScriptRun<T extends @Nullable Object>
   private boolean mayFollow(ScriptRun<?> other) {
     return !isAlone
         && open == null
-        && request.keys().get(0).equals(other.request.keys().get(0))
+        && request.keys().getFirst().equals(other.request.keys().getFirst())
         && request.keyspace().equals(other.request.keyspace())
         && request.consistency().equals(other.request.consistency())
         && request.work().origin() == other.request.work().origin();
@@ -429,12 +429,12 @@ final class ScriptRun<T extends @Nullable Object>
         return true;
       } catch (ExecutionException failed) {
         return true;
-      } catch (TimeoutException e) {
+      } catch (TimeoutException _) {
         if (givesUp.getAsBoolean()) {
           return false;
         }
         scriptThreads.checkIfSlow(this);
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
         return false;
       }

@@ -199,7 +199,7 @@ public final class ScriptThreads implements AutoCloseable {
       try {
         wait(isExtra ? MAX_IDLE_MILLIS : 0);
         wasIdle = true;
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         closed = true; // only the end of the process interrupts these threads
       } finally {
         idle--;
@@ -325,7 +325,7 @@ public final class ScriptThreads implements AutoCloseable {
     List<Task> waiting;
     synchronized (this) {
       closed = true;
-      waiting = queue.remove(task -> true);
+      waiting = queue.remove(_ -> true);
       notifyAll();
     }
     executions.forEach(execution -> execution.request(Execution.Stop.CLOSING));

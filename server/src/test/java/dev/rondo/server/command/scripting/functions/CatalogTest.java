@@ -67,7 +67,7 @@ class CatalogTest {
     Catalog read = decode(legacyExample());
     assertThat(read.items()).isEqualTo(example().items());
     assertThat(read.libraries()).extracting(Library::name).containsExactly("b");
-    assertThat(read.libraries().get(0).sha()).isEqualTo(LuaState.sha1(Bytes.of("xyz")));
+    assertThat(read.libraries().getFirst().sha()).isEqualTo(LuaState.sha1(Bytes.of("xyz")));
   }
 
   @Test

@@ -111,7 +111,7 @@ class JoinedChangesTest {
       for (int i = 0; i < count; i++) {
         Key key = KEYS.get(random.nextInt(KEYS.size()));
         Change<Boolean> change = change(random, view.read(key) != null);
-        view.update(key, (current, now) -> change);
+        view.update(key, (_, _) -> change);
       }
       return true;
     };
@@ -189,11 +189,7 @@ class JoinedChangesTest {
         Node other = new Node(deletions)) {
       ScriptTransactions scripts =
           new ScriptTransactions(
-              scriptThreads,
-              LocalTransaction.of(one.replica),
-              1 << 20,
-              bytes -> true,
-              Runnable::run);
+              scriptThreads, LocalTransaction.of(one.replica), 1 << 20, _ -> true, Runnable::run);
       for (int round = 0; round < 60; round++) {
         long roundSeed = seed + round;
         Transaction<Boolean> work = changes(roundSeed, 1 + new Random(roundSeed).nextInt(60));

@@ -117,7 +117,7 @@ class ScriptGroupTest {
             (keyspace, keys, consistency, work, host) ->
                 new Observed(local.open(keyspace, keys, consistency, work, host)),
             1 << 20,
-            bytes -> true,
+            _ -> true,
             Runnable::run);
   }
 
@@ -141,10 +141,10 @@ class ScriptGroupTest {
   /** Starts scripts while their slot is taken, so that all wait before the first runs. */
   private List<CompletableFuture<String>> startTogether(List<Transaction<String>> scripts) {
     CompletableFuture<Boolean> gate = new CompletableFuture<>();
-    var unused =
+    var _ =
         start(
             OTHER,
-            view -> {
+            _ -> {
               gate.join();
               throw new CommandException("ERR ends without a commit");
             });
@@ -161,7 +161,7 @@ class ScriptGroupTest {
   private static Transaction<String> append(String letter) {
     return view -> {
       String value = text(view.read(KEY)) + letter;
-      view.update(KEY, (current, now) -> Change.putString(true, value.getBytes(UTF_8)));
+      view.update(KEY, (_, _) -> Change.putString(true, value.getBytes(UTF_8)));
       return value;
     };
   }
@@ -195,7 +195,7 @@ class ScriptGroupTest {
                 .update(
                     KEY,
                     Consistency.ONE,
-                    (current, now) -> Change.putString(true, value.getBytes(UTF_8)),
+                    (_, _) -> Change.putString(true, value.getBytes(UTF_8)),
                     done))
         .join();
   }
@@ -347,7 +347,7 @@ class ScriptGroupTest {
     for (int i = first; i < first + count; i++) {
       edits.add("%1000d".formatted(i).getBytes(UTF_8));
     }
-    return view -> view.update(KEY, (current, now) -> Change.edit("", DataType.SET, edits));
+    return view -> view.update(KEY, (_, _) -> Change.edit("", DataType.SET, edits));
   }
 
   @Test

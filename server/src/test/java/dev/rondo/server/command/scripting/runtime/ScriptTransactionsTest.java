@@ -61,7 +61,7 @@ class ScriptTransactionsTest {
         new ScriptThreads(2, () -> new Dialect("7.2.5"), new Random(1), nanos::get, () -> 60_000L);
     transactions =
         new ScriptTransactions(
-            scriptThreads, LocalTransaction.of(replica), 1 << 20, bytes -> true, Runnable::run);
+            scriptThreads, LocalTransaction.of(replica), 1 << 20, _ -> true, Runnable::run);
   }
 
   @AfterEach
@@ -75,7 +75,7 @@ class ScriptTransactionsTest {
   }
 
   private static void put(Transaction.View view, Key key, String value) {
-    view.update(key, (current, now) -> Change.putString(true, bytes(value)));
+    view.update(key, (_, _) -> Change.putString(true, bytes(value)));
   }
 
   private static String text(@Nullable Entry entry) {
@@ -112,11 +112,7 @@ class ScriptTransactionsTest {
     return future(done ->
         replica
             .keyspace()
-            .update(
-                key,
-                Consistency.ONE,
-                (current, now) -> Change.putString(true, bytes(value)),
-                done));
+            .update(key, Consistency.ONE, (_, _) -> Change.putString(true, bytes(value)), done));
   }
 
   private void putFromOutside(Key key, String value) {
@@ -175,7 +171,7 @@ class ScriptTransactionsTest {
   void localScriptDoesNotWaitForOneOfAnotherLevel() throws Exception {
     CompletableFuture<Boolean> began = new CompletableFuture<>();
     CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
-    CompletableFuture<Boolean> global = start(KEY, view -> began.complete(true) && mayEnd.join());
+    CompletableFuture<Boolean> global = start(KEY, _ -> began.complete(true) && mayEnd.join());
     began.get(30, TimeUnit.SECONDS);
     Consistency levels = new Consistency(Level.Named.LOCAL_ONE, Level.Named.LOCAL_ONE);
 
@@ -251,10 +247,10 @@ class ScriptTransactionsTest {
     transact(view -> {
       put(view, new Key(0, bytes("seen")), text(view.read(KEY)) + text(view.read(OTHER)));
       if (attempts.incrementAndGet() == 1) {
-        update(KEY, (current, now) -> Change.putString(true, bytes("a"), end));
-        update(OTHER, (current, now) -> Change.putString(true, bytes("b"), end));
+        update(KEY, (_, _) -> Change.putString(true, bytes("a"), end));
+        update(OTHER, (_, _) -> Change.putString(true, bytes("b"), end));
       } else {
-        view.update(OTHER, (current, now) -> Change.expire(true, end + 100_000));
+        view.update(OTHER, (_, _) -> Change.expire(true, end + 100_000));
         millis.set(end + 1);
       }
       return view.read(KEY) == null;
@@ -299,15 +295,15 @@ class ScriptTransactionsTest {
       slow.add(
           start(
               key,
-              view -> {
+              _ -> {
                 begun.countDown();
                 return awaitEnd(end);
               }));
       assertThat(begun.await(60, TimeUnit.SECONDS)).isTrue();
       nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
     }
-    CompletableFuture<Integer> sameKey = start(new Key(0, bytes("{tag}0")), view -> 2);
-    assertThat(start(KEY, view -> 3).get(60, TimeUnit.SECONDS)).isEqualTo(3);
+    CompletableFuture<Integer> sameKey = start(new Key(0, bytes("{tag}0")), _ -> 2);
+    assertThat(start(KEY, _ -> 3).get(60, TimeUnit.SECONDS)).isEqualTo(3);
     assertThat(sameKey).isNotDone();
     end.countDown();
     assertThat(sameKey.get(60, TimeUnit.SECONDS)).isEqualTo(2);
@@ -329,10 +325,10 @@ class ScriptTransactionsTest {
     putFromOutside(KEY, "a");
     String seen =
         transact(view -> {
-          view.update(KEY, (current, now) -> Change.delete(true));
+          view.update(KEY, (_, _) -> Change.delete(true));
           String gone = text(view.read(KEY));
           put(view, KEY, "b");
-          view.update(KEY, (current, now) -> Change.expire(true, now + 100_000));
+          view.update(KEY, (_, now) -> Change.expire(true, now + 100_000));
           return gone + " " + text(view.read(KEY)) + " " + view.size(0);
         });
     assertThat(seen).isEqualTo("none b 1");
@@ -350,8 +346,7 @@ class ScriptTransactionsTest {
           for (int i = 0; i < count; i++) {
             byte[] member = bytes("m" + i);
             view.update(
-                KEY,
-                (current, now) -> Change.edit(true, DataType.SET, new ElementEdits().add(member)));
+                KEY, (_, _) -> Change.edit(true, DataType.SET, new ElementEdits().add(member)));
             put(view, new Key(0, member), "v");
           }
           return view.size(0);
