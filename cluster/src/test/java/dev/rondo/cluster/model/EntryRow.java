@@ -12,6 +12,7 @@ import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.HashFields;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.entry.UnloadedElements;
 import dev.rondo.storage.version.HybridInstant;
 import dev.rondo.storage.version.LeaseActors;
 import dev.rondo.storage.version.RowVersion;
@@ -84,17 +85,21 @@ final class EntryRow implements Row {
 
   private static long valuesOf(Elements elements) {
     long values = 0;
-    if (elements instanceof ConflictingElements both) {
-      values = valuesOf(both.of(DataType.STRING)) | valuesOf(both.of(DataType.HASH));
-    } else if (elements instanceof MapElements fields) {
-      for (int i = 0; i < fields.size(); i++) {
-        values |= valuesOf(fields.element(i));
+    switch (elements) {
+      case ConflictingElements both ->
+          values = valuesOf(both.of(DataType.STRING)) | valuesOf(both.of(DataType.HASH));
+      case MapElements fields -> {
+        for (int i = 0; i < fields.size(); i++) {
+          values |= valuesOf(fields.element(i));
+        }
       }
-    } else if (elements instanceof SingleElement element) {
-      for (int i = 0; i < element.siblings(); i++) {
-        byte[] value = element.value(i);
-        values |= 1L << value[value.length - 1];
+      case SingleElement element -> {
+        for (int i = 0; i < element.siblings(); i++) {
+          byte[] value = element.value(i);
+          values |= 1L << value[value.length - 1];
+        }
       }
+      case UnloadedElements _ -> {}
     }
     return values;
   }

@@ -139,7 +139,7 @@ public final class AccessLog {
 
   /** Up to {@code count} entries, newest first. */
   public synchronized List<Entry> latest(long count) {
-    return List.copyOf(entries.subList(0, (int) Math.max(0, Math.min(count, entries.size()))));
+    return List.copyOf(entries.subList(0, Math.clamp(count, 0, entries.size())));
   }
 
   /** Forgets all entries. */

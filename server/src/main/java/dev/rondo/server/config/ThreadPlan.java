@@ -21,7 +21,7 @@ public final class ThreadPlan {
   /** By default, one CPU is left to the table, the log and the system. */
   public static int eventLoops(Config config, int cpus) {
     int configured = config.get(NetworkSettings.IO_THREADS);
-    return configured > 0 ? configured : Math.max(1, Math.min(MAX_LOOPS, cpus - 1));
+    return configured > 0 ? configured : Math.clamp(cpus - 1L, 1, MAX_LOOPS);
   }
 
   /**

@@ -72,7 +72,7 @@ final class ValueTypes {
   /** A number that is clamped to a range, as Redis does for a few settings. */
   static ValueType<Integer> clamped(int min, int max) {
     return new Scalar<>(
-        word -> (int) Math.max(min, Math.min(max, parseLong(word, 0, Integer.MAX_VALUE))),
+        word -> Math.clamp(parseLong(word, 0, Integer.MAX_VALUE), min, max),
         String::valueOf,
         min + ".." + max);
   }

@@ -116,17 +116,15 @@ final class Attempts implements ReplyTarget {
   }
 
   private void attempt(Route route) {
-    if (route instanceof Route.Forward forward) {
-      forward(forward.to());
-    } else if (route instanceof Route.Read read) {
-      retries();
-      new ForwardedRead(peers, router, call, read.from(), this).start();
-    } else if (route instanceof Route.Everywhere) {
-      call.runEverywhere(peers, local.keyspace(), this);
-    } else if (route instanceof Route.Refuse refuse) {
-      call.refuse(new CommandException(refuse.error()), this);
-    } else {
-      runHere();
+    switch (route) {
+      case Route.Forward(var to) -> forward(to);
+      case Route.Read(var from) -> {
+        retries();
+        new ForwardedRead(peers, router, call, from, this).start();
+      }
+      case Route.Everywhere _ -> call.runEverywhere(peers, local.keyspace(), this);
+      case Route.Refuse(var error) -> call.refuse(new CommandException(error), this);
+      case Route.Here _ -> runHere();
     }
   }
 

@@ -130,18 +130,16 @@ final class RoutedBatch extends RoutedCall {
   void answer(byte[] encoded, ReplyTarget target) {
     TransactionReply reply = TransactionReply.decode(encoded);
     List<Queued> commands = transaction.queue();
-    if (reply instanceof TransactionReply.Done done
-        && transaction.mayEndAfter(done.replies().size())) {
-      for (int i = 0; i < done.replies().size(); i++) {
-        dispatcher
-            .reports()
-            .ranElsewhere(commands.get(i).command(), session, done.replies().get(i));
+    switch (reply) {
+      case TransactionReply.Done(var replies) when transaction.mayEndAfter(replies.size()) -> {
+        for (int i = 0; i < replies.size(); i++) {
+          dispatcher.reports().ranElsewhere(commands.get(i).command(), session, replies.get(i));
+        }
+        target.deliver(new Replies(replies));
       }
-      target.deliver(new Replies(done.replies()));
-    } else if (reply instanceof TransactionReply.Failed failed) {
-      refuse(failed.error(), target);
-    } else {
-      refuse(ClusterException.timeout("another node answered for other commands"), target);
+      case TransactionReply.Failed(var error) -> refuse(error, target);
+      case TransactionReply.Touched _, TransactionReply.Done _ ->
+          refuse(ClusterException.timeout("another node answered for other commands"), target);
     }
   }
 

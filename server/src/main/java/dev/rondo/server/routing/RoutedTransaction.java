@@ -162,12 +162,10 @@ final class RoutedTransaction extends RoutedCall {
   @Override
   void answer(byte[] encoded, ReplyTarget target) {
     TransactionReply reply = TransactionReply.decode(encoded);
-    if (reply instanceof TransactionReply.Done done) {
-      complete(done.replies(), target);
-    } else if (reply instanceof TransactionReply.Failed failed) {
-      refuse(failed.error(), target);
-    } else {
-      deliver(ReplyWriter::nilArray, target);
+    switch (reply) {
+      case TransactionReply.Done(var replies) -> complete(replies, target);
+      case TransactionReply.Failed(var error) -> refuse(error, target);
+      case TransactionReply.Touched _ -> deliver(ReplyWriter::nilArray, target);
     }
   }
 

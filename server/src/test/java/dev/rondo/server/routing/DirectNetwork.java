@@ -133,14 +133,14 @@ public final class DirectNetwork {
       if (ring.dead.contains(other.id)) {
         return false;
       }
-      if (message instanceof ReadMessages.Read read) {
-        other.reads.read(id, read, reply -> requests.replied(other.id, reply));
-      } else if (message instanceof WriteMessages.Batch write) {
-        other.writes.write(id, write, reply -> requests.replied(other.id, reply));
-      } else if (message instanceof WriteMessages.Write write) {
-        other.writes.write(id, write, reply -> requests.replied(other.id, reply));
-      } else {
-        throw new IllegalArgumentException("not expected: " + message);
+      switch (message) {
+        case ReadMessages.Read read ->
+            other.reads.read(id, read, reply -> requests.replied(other.id, reply));
+        case WriteMessages.Batch write ->
+            other.writes.write(id, write, reply -> requests.replied(other.id, reply));
+        case WriteMessages.Write write ->
+            other.writes.write(id, write, reply -> requests.replied(other.id, reply));
+        default -> throw new IllegalArgumentException("not expected: " + message);
       }
       return true;
     }

@@ -360,14 +360,15 @@ final class MergeLawsSimulationTest {
 
   private static void forEachValue(
       Elements elements, String name, BiConsumer<String, SingleElement> action) {
-    if (elements instanceof ConflictingElements several) {
-      Arrays.stream(DataType.values())
-          .forEach(type -> forEachValue(several.of(type), type + " ", action));
-    } else if (elements instanceof MapElements map) {
-      IntStream.range(0, map.size())
-          .forEach(i -> action.accept(name + HexFormat.of().formatHex(map.key(i)), map.element(i)));
-    } else {
-      action.accept(name, (SingleElement) elements);
+    switch (elements) {
+      case ConflictingElements several ->
+          Arrays.stream(DataType.values())
+              .forEach(type -> forEachValue(several.of(type), type + " ", action));
+      case MapElements map ->
+          IntStream.range(0, map.size())
+              .forEach(
+                  i -> action.accept(name + HexFormat.of().formatHex(map.key(i)), map.element(i)));
+      case SingleElement _, UnloadedElements _ -> action.accept(name, (SingleElement) elements);
     }
   }
 

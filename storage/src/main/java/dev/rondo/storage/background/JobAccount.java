@@ -199,8 +199,7 @@ public final class JobAccount {
   boolean endWindow(long windowNanos) {
     boolean waited = hasWaited;
     boolean isShort = waited && extraNanos < MINIMUM_SHARE / 2 * allCpus * windowNanos;
-    shortNanos =
-        Math.max(0, Math.min(2 * STARVED_NANOS, shortNanos + (isShort ? 1 : -4) * windowNanos));
+    shortNanos = Math.clamp(shortNanos + (isShort ? 1 : -4) * windowNanos, 0, 2 * STARVED_NANOS);
     hasWaited = false;
     extraNanos = 0;
     return waited;

@@ -58,7 +58,7 @@ public final class Saturation {
     long lastedNanos = nanoClock.getAsLong() - changedNanos;
     if (isSaturated ? busiest < BUSY_SHARE : busiest >= BUSY_SHARE && lastedNanos >= backoffNanos) {
       if (isSaturated) {
-        long longerNanos = Math.min(MAX_BACKOFF_NANOS, Math.max(SHORT_NANOS, 2 * backoffNanos));
+        long longerNanos = Math.clamp(2 * backoffNanos, SHORT_NANOS, MAX_BACKOFF_NANOS);
         backoffNanos = lastedNanos < SHORT_NANOS ? longerNanos : 0;
       }
       isSaturated = !isSaturated;

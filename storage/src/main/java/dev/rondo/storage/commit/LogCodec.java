@@ -87,14 +87,15 @@ public final class LogCodec {
 
   /** Writes an operation into a frame, unless the log need not know of it. */
   static void encode(BatchOperation operation, LogFrame into) {
-    if (operation instanceof RowChange change) {
-      if (change.isLogged()) {
-        encodeLogged(change, into);
+    switch (operation) {
+      case RowChange change -> {
+        if (change.isLogged()) {
+          encodeLogged(change, into);
+        }
       }
-    } else if (operation instanceof BatchOperation.RemoveEverything) {
-      into.room(1).put(REMOVE_EVERYTHING);
-    } else if (operation instanceof BatchOperation.OfMeta meta) {
-      encode(meta, into);
+      case BatchOperation.RemoveEverything _ -> into.room(1).put(REMOVE_EVERYTHING);
+      case BatchOperation.OfMeta meta -> encode(meta, into);
+      case BatchOperation.EndOfFile _ -> {}
     }
   }
 
@@ -189,26 +190,28 @@ public final class LogCodec {
   }
 
   private static void encode(BatchOperation.OfMeta operation, LogFrame into) {
-    if (operation instanceof BatchOperation.MapDatabases mapped) {
-      withLength(MAP_DATABASES, mapped.map().encode(), into);
-    } else if (operation instanceof BatchOperation.SettleSlots settled) {
-      byte[] slots = settled.slots().toByteArray();
-      withLength(SETTLE, slots, into);
-      into.room(Long.BYTES).putLong(settled.upTo());
-    } else if (operation instanceof BatchOperation.AddHint hint) {
-      withLength(ADD_HINT, HintCodec.encode(hint.key(), hint.row()), into);
-      into.room(2 * Long.BYTES).putLong(hint.target()).putLong(hint.sequence());
-    } else if (operation instanceof BatchOperation.RemoveHints removed) {
-      into.room(1 + 3 * Long.BYTES)
-          .put(REMOVE_HINTS)
-          .putLong(removed.target())
-          .putLong(removed.first())
-          .putLong(removed.last());
-    } else if (operation instanceof BatchOperation.SetOverflow overflow) {
-      into.room(2 + Long.BYTES)
-          .put(SET_OVERFLOW)
-          .put((byte) (overflow.overflown() ? 1 : 0))
-          .putLong(overflow.target());
+    switch (operation) {
+      case BatchOperation.MapDatabases(var map) -> withLength(MAP_DATABASES, map.encode(), into);
+      case BatchOperation.SettleSlots settled -> {
+        byte[] slots = settled.slots().toByteArray();
+        withLength(SETTLE, slots, into);
+        into.room(Long.BYTES).putLong(settled.upTo());
+      }
+      case BatchOperation.AddHint hint -> {
+        withLength(ADD_HINT, HintCodec.encode(hint.key(), hint.row()), into);
+        into.room(2 * Long.BYTES).putLong(hint.target()).putLong(hint.sequence());
+      }
+      case BatchOperation.RemoveHints(long target, long first, long last) ->
+          into.room(1 + 3 * Long.BYTES)
+              .put(REMOVE_HINTS)
+              .putLong(target)
+              .putLong(first)
+              .putLong(last);
+      case BatchOperation.SetOverflow(long target, boolean overflown) ->
+          into.room(2 + Long.BYTES)
+              .put(SET_OVERFLOW)
+              .put((byte) (overflown ? 1 : 0))
+              .putLong(target);
     }
   }
 

@@ -349,16 +349,19 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
   }
 
   private void logged(BatchOperation operation) {
-    if (operation instanceof RowChange change) {
-      throttle.grown(change.key(), change.treeGrowthBytes());
-    } else if (operation instanceof BatchOperation.RemoveEverything removal) {
-      removal.logged();
-      bodies.garbage().setComplete(false);
-    } else if (operation instanceof BatchOperation.OfMeta ofMeta) {
-      meta.add(ofMeta);
-      if (operation instanceof BatchOperation.MapDatabases mapped) {
-        loggedMap = mapped.map();
+    switch (operation) {
+      case RowChange change -> throttle.grown(change.key(), change.treeGrowthBytes());
+      case BatchOperation.RemoveEverything removal -> {
+        removal.logged();
+        bodies.garbage().setComplete(false);
       }
+      case BatchOperation.OfMeta ofMeta -> {
+        meta.add(ofMeta);
+        if (operation instanceof BatchOperation.MapDatabases mapped) {
+          loggedMap = mapped.map();
+        }
+      }
+      case BatchOperation.EndOfFile _ -> {}
     }
   }
 
@@ -389,13 +392,18 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
   }
 
   private void undo(BatchOperation operation) {
-    if (operation instanceof RowChange change) {
-      memory.changes().undo(change);
-    } else if (operation instanceof BatchOperation.RemoveEverything removal) {
-      removal.undo();
-    } else if (operation instanceof BatchOperation.SettleSlots settling) {
-      // a value that is too low costs only time
-      settling.slots().stream().forEach(slot -> settled.set(slot, 0));
+    switch (operation) {
+      case RowChange change -> memory.changes().undo(change);
+      case BatchOperation.RemoveEverything removal -> removal.undo();
+      case BatchOperation.SettleSlots settling -> {
+        // a value that is too low costs only time
+        settling.slots().stream().forEach(slot -> settled.set(slot, 0));
+      }
+      case BatchOperation.EndOfFile _,
+          BatchOperation.MapDatabases _,
+          BatchOperation.AddHint _,
+          BatchOperation.RemoveHints _,
+          BatchOperation.SetOverflow _ -> {}
     }
   }
 

@@ -67,8 +67,7 @@ public record StoreResources(
     }
     DiskReserve reserve =
         new DiskReserve(
-            path,
-            Math.max(LEAST_RESERVE_BYTES, Math.min(RESERVE_BYTES, settings.minFreeDiskBytes())));
+            path, Math.clamp(settings.minFreeDiskBytes(), LEAST_RESERVE_BYTES, RESERVE_BYTES));
     return new StoreResources(
         directory.actor(),
         random.nextLong(),

@@ -44,8 +44,7 @@ final class Budget {
   /** The arguments are those of {@link #resize}. */
   Budget(long maxKeptBytes, long maxBytes) {
     long share = Long.highestOneBit(maxBytes / MIN_SLABS);
-    this.slabBytes =
-        (int) Math.max(MIN_SLAB_BYTES, Math.min(MAX_SLAB_BYTES, share)) - ARRAY_HEADER_BYTES;
+    this.slabBytes = Math.clamp(share, MIN_SLAB_BYTES, MAX_SLAB_BYTES) - ARRAY_HEADER_BYTES;
     resize(maxKeptBytes, maxBytes);
   }
 

@@ -66,7 +66,7 @@ final class RowTable {
     this.heads = new Cells(budget, false);
     this.contents = new Contents(budget, decompressor);
     long count = Long.highestOneBit(budget.maxKeptBytes() / KEPT_BYTES_PER_PART);
-    this.parts = new RowIndex[(int) Math.max(MIN_PARTS, Math.min(MAX_PARTS, count))];
+    this.parts = new RowIndex[Math.clamp(count, MIN_PARTS, MAX_PARTS)];
     this.partShift = ROW_HASH_BITS - Integer.numberOfTrailingZeros(parts.length);
     Arrays.setAll(parts, _ -> new RowIndex(budget, isComplete));
   }

@@ -69,14 +69,19 @@ public final class RowPublisher {
     try {
       open.append(operations);
       for (BatchOperation operation : operations) {
-        if (operation instanceof RowChange change) {
-          show(change);
-        } else if (operation instanceof BatchOperation.MapDatabases mapped) {
-          databases.use(mapped.map());
-        } else if (operation instanceof BatchOperation.RemoveEverything removal) {
-          removal.shown(memory.generations().removeEverything());
-          databases.removedEverything();
-          bodies.usage().clear();
+        switch (operation) {
+          case RowChange change -> show(change);
+          case BatchOperation.MapDatabases(var map) -> databases.use(map);
+          case BatchOperation.RemoveEverything removal -> {
+            removal.shown(memory.generations().removeEverything());
+            databases.removedEverything();
+            bodies.usage().clear();
+          }
+          case BatchOperation.EndOfFile _,
+              BatchOperation.SettleSlots _,
+              BatchOperation.AddHint _,
+              BatchOperation.RemoveHints _,
+              BatchOperation.SetOverflow _ -> {}
         }
       }
     } finally {

@@ -56,24 +56,28 @@ public final class MetaChanges {
   }
 
   private void add(OfMeta operation, Table.Batch into) {
-    if (operation instanceof BatchOperation.MapDatabases mapped) {
-      MetaRows.putDatabases(mapped.map(), into);
-    } else if (operation instanceof BatchOperation.SettleSlots settled) {
-      byte[] upTo = SettledSlots.encode(settled.upTo());
-      for (int slot : settled.slots().stream().toArray()) {
-        into.put(Family.META, MetaRows.settledKey(slot), upTo);
+    switch (operation) {
+      case BatchOperation.MapDatabases(var map) -> MetaRows.putDatabases(map, into);
+      case BatchOperation.SettleSlots settled -> {
+        byte[] upTo = SettledSlots.encode(settled.upTo());
+        for (int slot : settled.slots().stream().toArray()) {
+          into.put(Family.META, MetaRows.settledKey(slot), upTo);
+        }
       }
-    } else if (operation instanceof BatchOperation.AddHint hint) {
-      byte[] value = HintCodec.encode(hint.key(), hint.row());
-      into.put(Family.HINTS, HintCodec.encodeKey(hint.target(), hint.sequence()), value);
-    } else if (operation instanceof BatchOperation.RemoveHints removed) {
-      byte[] end = HintCodec.encodeKey(removed.target(), removed.last() + 1);
-      into.deleteRange(Family.HINTS, HintCodec.encodeKey(removed.target(), removed.first()), end);
-    } else if (operation instanceof BatchOperation.SetOverflow overflow) {
-      if (overflow.overflown()) {
-        into.put(Family.META, MetaRows.overflownKey(overflow.target()), NOTHING);
-      } else {
-        into.delete(Family.META, MetaRows.overflownKey(overflow.target()));
+      case BatchOperation.AddHint hint -> {
+        byte[] value = HintCodec.encode(hint.key(), hint.row());
+        into.put(Family.HINTS, HintCodec.encodeKey(hint.target(), hint.sequence()), value);
+      }
+      case BatchOperation.RemoveHints(long target, long first, long last) -> {
+        byte[] end = HintCodec.encodeKey(target, last + 1);
+        into.deleteRange(Family.HINTS, HintCodec.encodeKey(target, first), end);
+      }
+      case BatchOperation.SetOverflow(long target, boolean overflown) -> {
+        if (overflown) {
+          into.put(Family.META, MetaRows.overflownKey(target), NOTHING);
+        } else {
+          into.delete(Family.META, MetaRows.overflownKey(target));
+        }
       }
     }
   }

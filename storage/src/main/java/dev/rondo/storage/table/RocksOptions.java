@@ -64,7 +64,7 @@ final class RocksOptions implements AutoCloseable {
 
   RocksOptions(long memoryBytes) {
     blockCache = own(new LRUCache(memoryBytes, -1, false, 0.2));
-    long memtables = Math.min(MEMTABLE_BYTES, Math.max(MB, memoryBytes / 4));
+    long memtables = Math.clamp(memoryBytes / 4, MB, MEMTABLE_BYTES);
     database = own(databaseOptions(memoryBytes, memtables));
     columnFamily = own(columnFamilyOptions(memtables));
     entryFamily = own(entryFamilyOptions());

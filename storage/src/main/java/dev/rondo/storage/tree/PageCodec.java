@@ -22,13 +22,14 @@ public final class PageCodec {
   public static byte[] encode(Page page) {
     ByteCursor into = ByteCursor.allocate(sizeOf(page));
     into.put(VERSION);
-    if (page instanceof Leaf leaf) {
-      leaf.elements().encode(into.put(LEAF));
-    } else if (page instanceof Inner inner) {
-      into.put(inner.overLeaves() ? OVER_LEAVES : OVER_INNER);
-      Varint.write(inner.children().length, into);
-      for (PageRef child : inner.children()) {
-        encodeRef(child, into);
+    switch (page) {
+      case Leaf(var elements) -> elements.encode(into.put(LEAF));
+      case Inner(var children, boolean overLeaves) -> {
+        into.put(overLeaves ? OVER_LEAVES : OVER_INNER);
+        Varint.write(children.length, into);
+        for (PageRef child : children) {
+          encodeRef(child, into);
+        }
       }
     }
     return into.array();
@@ -37,12 +38,13 @@ public final class PageCodec {
   /** How many bytes {@link #encode} makes. */
   public static int sizeOf(Page page) {
     int size = 2;
-    if (page instanceof Leaf leaf) {
-      size += leaf.elements().sizeBytes();
-    } else if (page instanceof Inner inner) {
-      size += Varint.sizeOf(inner.children().length);
-      for (PageRef child : inner.children()) {
-        size += sizeOfRef(child);
+    switch (page) {
+      case Leaf(var elements) -> size += elements.sizeBytes();
+      case Inner inner -> {
+        size += Varint.sizeOf(inner.children().length);
+        for (PageRef child : inner.children()) {
+          size += sizeOfRef(child);
+        }
       }
     }
     return size;

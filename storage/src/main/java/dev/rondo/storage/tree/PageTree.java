@@ -91,14 +91,15 @@ public final class PageTree {
     }
     Summary sum = Summary.NONE;
     Page page = ref.page(source);
-    if (page instanceof Inner inner) {
-      int before = 0;
-      for (PageRef child : inner.children()) {
-        sum = sum.plus(summary(child, from - before, to - before));
-        before += child.count();
+    switch (page) {
+      case Inner inner -> {
+        int before = 0;
+        for (PageRef child : inner.children()) {
+          sum = sum.plus(summary(child, from - before, to - before));
+          before += child.count();
+        }
       }
-    } else if (page instanceof Leaf leaf) {
-      sum = measure.of(leaf.elements(), Math.max(from, 0), Math.min(to, count));
+      case Leaf(var elements) -> sum = measure.of(elements, Math.max(from, 0), Math.min(to, count));
     }
     return sum;
   }
@@ -207,18 +208,19 @@ public final class PageTree {
       return;
     }
     Page page = ref.page(source);
-    if (page instanceof Inner inner) {
-      int place = first;
-      for (PageRef child : inner.children()) {
-        find(child, place, from, to, hasAny, places);
-        place += child.count();
+    switch (page) {
+      case Inner inner -> {
+        int place = first;
+        for (PageRef child : inner.children()) {
+          find(child, place, from, to, hasAny, places);
+          place += child.count();
+        }
       }
-    } else if (page instanceof Leaf leaf) {
-      for (int i = Math.max(0, from - first);
-          i < Math.min(leaf.elements().size(), to - first);
-          i++) {
-        if (hasAny.test(measure.of(leaf.elements(), i, i + 1))) {
-          places.accept(first + i);
+      case Leaf(var elements) -> {
+        for (int i = Math.max(0, from - first); i < Math.min(elements.size(), to - first); i++) {
+          if (hasAny.test(measure.of(elements, i, i + 1))) {
+            places.accept(first + i);
+          }
         }
       }
     }

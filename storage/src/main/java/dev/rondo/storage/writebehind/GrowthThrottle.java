@@ -85,6 +85,6 @@ public final class GrowthThrottle {
     }
     long elapsed = clock.millis() - present.beginMillis();
     Double end = present.pauseEnds().get(physical);
-    return end == null ? 0 : Math.max(0, Math.min(MAX_PAUSE_MILLIS, end.longValue() - elapsed));
+    return end == null ? 0 : Math.clamp(end.longValue() - elapsed, 0, MAX_PAUSE_MILLIS);
   }
 }

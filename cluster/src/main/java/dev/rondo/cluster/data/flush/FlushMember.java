@@ -185,21 +185,21 @@ public final class FlushMember {
   void answer(NodeId from, Message.Request request, Completion<FlushState> done) {
     Completion<Done> then = Completions.map(done, _ -> state(request.id()));
     Runnable next = () -> then.success(Done.DONE);
-    if (request instanceof DrainForFlush drained) {
-      drain.awaitCommits(new Flush(from, drained.flush()), next);
-    } else if (request instanceof HoldForFlush hold) {
-      Flush flush = new Flush(from, hold.flush());
-      long since = hold(flush);
-      drain.awaitWrites(flush, () -> file.open(since, next));
-    } else if (request instanceof ApplyFlush apply) {
-      applyIfHeld(new Flush(from, apply.flush()), apply, then);
-    } else {
-      if (request instanceof EndFlush end) {
+    switch (request) {
+      case DrainForFlush drained -> drain.awaitCommits(new Flush(from, drained.flush()), next);
+      case HoldForFlush hold -> {
+        Flush flush = new Flush(from, hold.flush());
+        long since = hold(flush);
+        drain.awaitWrites(flush, () -> file.open(since, next));
+      }
+      case ApplyFlush apply -> applyIfHeld(new Flush(from, apply.flush()), apply, then);
+      case EndFlush end -> {
         Flush flush = new Flush(from, end.flush());
         end(flush);
         drain.end(flush);
+        next.run();
       }
-      next.run();
+      default -> next.run();
     }
   }
 

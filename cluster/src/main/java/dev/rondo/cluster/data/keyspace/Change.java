@@ -229,9 +229,12 @@ public record Change<T extends @Nullable Object>(T result, Effect effect, List<K
 
   /** Whether an effect changes the contents, and neither sets nor clears the TTL. */
   public static boolean keepsExpiry(Effect effect) {
-    return effect instanceof Edit
-        || (effect instanceof PutString string && string.keepsExpiry())
-        || (effect instanceof PutCollection collection && collection.keepsExpiry());
+    return switch (effect) {
+      case Edit _ -> true;
+      case PutString put -> put.keepsExpiry();
+      case PutCollection put -> put.keepsExpiry();
+      default -> false;
+    };
   }
 
   /**

@@ -101,12 +101,12 @@ public record UsedKey(
 
   /** The size of the keys and values of the elements that an effect puts. */
   public static long valueBytes(Change.Effect effect) {
-    if (effect instanceof Change.PutString put) {
-      return put.value().length;
-    } else if (effect instanceof Change.PutCollection put) {
-      return put.edits().putBytes();
-    }
-    return effect instanceof Change.Edit edit ? edit.edits().putBytes() : 0;
+    return switch (effect) {
+      case Change.PutString put -> put.value().length;
+      case Change.PutCollection put -> put.edits().putBytes();
+      case Change.Edit edit -> edit.edits().putBytes();
+      default -> 0;
+    };
   }
 
   /**

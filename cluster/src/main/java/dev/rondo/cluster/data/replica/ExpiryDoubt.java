@@ -59,9 +59,12 @@ public record ExpiryDoubt(long millis) {
   }
 
   private static boolean deletes(Change.Effect effect, long nowMillis) {
-    return effect instanceof Change.Delete
-        || (effect instanceof Change.Expire expire && expire.expireAtMillis() < nowMillis)
-        || (effect instanceof Change.PutString put && put.expireAtMillis() < nowMillis)
-        || (effect instanceof Change.PutCollection all && all.expireAtMillis() < nowMillis);
+    return switch (effect) {
+      case Change.Delete _ -> true;
+      case Change.Expire(long atMillis) -> atMillis < nowMillis;
+      case Change.PutString put -> put.expireAtMillis() < nowMillis;
+      case Change.PutCollection put -> put.expireAtMillis() < nowMillis;
+      default -> false;
+    };
   }
 }

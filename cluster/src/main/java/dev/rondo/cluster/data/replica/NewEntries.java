@@ -28,40 +28,33 @@ import org.jspecify.annotations.Nullable;
 record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMillis) {
   /** The new entry after an effect other than {@link Change.Keep}; null for none. */
   @Nullable Entry written(@Nullable Entry stored, @Nullable Entry current, Change.Effect effect) {
-    if (effect instanceof Change.PutString put) {
-      return newString(stored, current, put);
-    }
-    if (effect instanceof Change.Edit edit) {
-      return edited(stored, current, edit);
-    }
-    if (effect instanceof Change.Restore restore) {
-      return restored(edited(stored, current, restore.edit()), restore.expireAtMillis());
-    }
-    if (effect instanceof Change.PutCollection put) {
-      return newContents(
-          stored,
-          current,
-          put.expireAtMillis(),
-          put.keepsExpiry(),
-          put.type(),
-          dot -> MapElements.of(put.edits(), dot));
-    }
-    if (effect instanceof Change.Adopt adopt) {
-
-      return versioning.deletions() == Deletions.PURGE
-          ? moved(stored, current, adopt)
-          : newContents(
+    return switch (effect) {
+      case Change.PutString put -> newString(stored, current, put);
+      case Change.Edit edit -> edited(stored, current, edit);
+      case Change.Restore restore ->
+          restored(edited(stored, current, restore.edit()), restore.expireAtMillis());
+      case Change.PutCollection put ->
+          newContents(
               stored,
               current,
-              adopt.expireAtMillis(),
-              false,
-              adopt.source().type(),
-              dot -> UnloadedElements.ofCopy(adopt.source(), dot.hybridTime()));
-    }
-    if (effect instanceof Change.Expire expire && nowMillis <= expire.expireAtMillis()) {
-      return withExpiry(current, expire);
-    }
-    return null;
+              put.expireAtMillis(),
+              put.keepsExpiry(),
+              put.type(),
+              dot -> MapElements.of(put.edits(), dot));
+      case Change.Adopt adopt ->
+          versioning.deletions() == Deletions.PURGE
+              ? moved(stored, current, adopt)
+              : newContents(
+                  stored,
+                  current,
+                  adopt.expireAtMillis(),
+                  false,
+                  adopt.source().type(),
+                  dot -> UnloadedElements.ofCopy(adopt.source(), dot.hybridTime()));
+      case Change.Expire expire when nowMillis <= expire.expireAtMillis() ->
+          withExpiry(current, expire);
+      default -> null;
+    };
   }
 
   Entry tombstone(Entry stored) {

@@ -21,15 +21,15 @@ record NextRows(NewEntries entries, boolean isRetry) {
    * @param current the stored row if it is live
    */
   NextRow after(@Nullable Entry stored, @Nullable Entry current, Change.Effect effect) {
-    if (effect instanceof Change.Keep) {
-      return kept(stored);
-    } else if (effect instanceof Change.Release) {
-      return NextRow.PURGED;
-    } else if (effect instanceof Change.SetIntent set) {
-      return NextRow.writtenBack(withIntent(stored, set));
-    }
-    Entry written = entries.written(stored, current, effect);
-    return written == null ? deleted(stored, effect) : NextRow.changed(written);
+    return switch (effect) {
+      case Change.Keep _ -> kept(stored);
+      case Change.Release _ -> NextRow.PURGED;
+      case Change.SetIntent set -> NextRow.writtenBack(withIntent(stored, set));
+      default -> {
+        Entry written = entries.written(stored, current, effect);
+        yield written == null ? deleted(stored, effect) : NextRow.changed(written);
+      }
+    };
   }
 
   /**

@@ -43,11 +43,12 @@ final class UndoRemovals {
    * exists, and its tombstone shows that it has expired.
    */
   private static boolean replaces(Change.Effect effect, long nowMillis) {
-    return effect instanceof Change.Delete
-        || effect instanceof Change.PutCollection
-        || effect instanceof Change.Adopt
-        || (effect instanceof Change.PutString put && nowMillis > put.expireAtMillis())
-        || (effect instanceof Change.Expire expire && nowMillis > expire.expireAtMillis());
+    return switch (effect) {
+      case Change.Delete _, Change.PutCollection _, Change.Adopt _ -> true;
+      case Change.PutString put -> nowMillis > put.expireAtMillis();
+      case Change.Expire(long atMillis) -> nowMillis > atMillis;
+      default -> false;
+    };
   }
 
   /** A field with a TTL counts as removed, because it may expire without another write. */

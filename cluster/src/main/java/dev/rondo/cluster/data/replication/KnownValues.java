@@ -103,12 +103,14 @@ public final class KnownValues {
   static List<byte[]> valuesOf(Entry entry) {
     List<byte[]> values = new ArrayList<>();
     Elements elements = entry.inMemory().elements();
-    if (elements instanceof SingleElement single) {
-      addValues(single, values);
-    } else if (elements instanceof MapElements map) {
-      for (int i = 0; i < map.size() && values.size() < MAX_VALUES; i++) {
-        addValues(map.element(i), values);
+    switch (elements) {
+      case SingleElement single -> addValues(single, values);
+      case MapElements map -> {
+        for (int i = 0; i < map.size() && values.size() < MAX_VALUES; i++) {
+          addValues(map.element(i), values);
+        }
       }
+      default -> {}
     }
     return values;
   }

@@ -148,16 +148,19 @@ final class Gossiper {
       return List
           .of(); // a seed may be this node, under an address that it does not know to be its own
     }
-    if (packet instanceof Digest digest && isOfOutdatedNode(from, digest)) {
-      out.add(new Outgoing(digest.sender(), exchange.askForAll(shared))); // it may be upgraded
-    } else if (packet instanceof Digest digest) {
-      digest(from, digest, nowNanos, shared);
-    } else if (packet instanceof Delta delta) {
-      for (Report report : delta.reports()) {
-        if (outdated.admits(from, report.member())) {
-          merge(report, nowNanos);
+    switch (packet) {
+      case Digest digest when isOfOutdatedNode(from, digest) -> {
+        out.add(new Outgoing(digest.sender(), exchange.askForAll(shared))); // it may be upgraded
+      }
+      case Digest digest -> digest(from, digest, nowNanos, shared);
+      case Delta(var reports) -> {
+        for (Report report : reports) {
+          if (outdated.admits(from, report.member())) {
+            merge(report, nowNanos);
+          }
         }
       }
+      case State _ -> {}
     }
     table.meet(from);
     return finish(nowNanos);

@@ -38,7 +38,7 @@ final class MemberStatuses {
       }
     }
     Map<NodeId, Integer> witnesses = witnesses(table, detector);
-    int needed = Math.min(WITNESSES, Math.max(1, present - 1));
+    int needed = Math.clamp(present - 1L, 1, WITNESSES);
     List<Status> statuses = new ArrayList<>(members.size());
     for (Member member : members) {
       statuses.add(status(member, table, detector, witnesses, needed));

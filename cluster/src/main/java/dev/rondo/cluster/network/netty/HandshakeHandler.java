@@ -112,17 +112,17 @@ final class HandshakeHandler extends ByteToMessageDecoder {
   }
 
   private void take(ChannelHandlerContext ctx, Handshake.Step step) {
-    if (step instanceof Handshake.Answer answer) {
-      send(ctx, answer.packet());
-    } else if (step instanceof Handshake.Refused refused) {
-      refuse(ctx, refused.refusal(), refused.last());
-    } else if (step instanceof Handshake.Agreed agreed) {
-      end();
-      if (agreed.last() != null) {
-        send(ctx, agreed.last());
+    switch (step) {
+      case Handshake.Answer(var packet) -> send(ctx, packet);
+      case Handshake.Refused refused -> refuse(ctx, refused.refusal(), refused.last());
+      case Handshake.Agreed agreed -> {
+        end();
+        if (agreed.last() != null) {
+          send(ctx, agreed.last());
+        }
+        // bytes after the handshake go to the new handler
+        ctx.pipeline().replace(this, "wire", outcome.agreed(ctx, agreed.remote()));
       }
-      // bytes after the handshake go to the new handler
-      ctx.pipeline().replace(this, "wire", outcome.agreed(ctx, agreed.remote()));
     }
   }
 

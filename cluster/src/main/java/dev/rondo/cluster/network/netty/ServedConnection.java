@@ -75,14 +75,11 @@ final class ServedConnection implements Wire.Owner {
 
   @Override
   public void received(Message message) {
-    if (message instanceof Reply) {
-      throw new CorruptedFrameException("a reply without a request");
-    } else if (message instanceof Timed timed) {
-      received(timed);
-    } else if (message instanceof Request request) {
-      inbox.receive(remote.node(), message, new Answer(request));
-    } else {
-      inbox.receive(remote.node(), message, ServedConnection::refuseReply);
+    switch (message) {
+      case Reply _ -> throw new CorruptedFrameException("a reply without a request");
+      case Timed timed -> received(timed);
+      case Request request -> inbox.receive(remote.node(), message, new Answer(request));
+      default -> inbox.receive(remote.node(), message, ServedConnection::refuseReply);
     }
     long bytes = repliedBytes;
     repliedBytes = 0;

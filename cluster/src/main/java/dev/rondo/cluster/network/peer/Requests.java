@@ -312,29 +312,23 @@ public final class Requests {
   }
 
   private static long bytesOf(Message request) {
-    if (request instanceof WriteMessages.Batch batch) {
-      return OVERHEAD_BYTES * batch.count() + batch.records().length;
-    }
-    if (request instanceof RegionMessages.Envelope outer) {
-      return bytesOf(outer.request());
-    }
-    if (request instanceof RelayMessages.Relay relay) {
-      return bytesOf(relay.message());
-    }
-    if (request instanceof WriteMessages.Write write) {
-      return OVERHEAD_BYTES + write.key().bytes().length + write.row().length;
-    }
-    if (request instanceof RepairMessages.RepairRow mergeLive) {
-      return OVERHEAD_BYTES + mergeLive.key().bytes().length + mergeLive.row().length;
-    }
-    if (request instanceof ForwardMessages.ForwardBatch batch) {
-      long bytes = 0;
-      for (byte[] command : batch.commands()) {
-        bytes += OVERHEAD_BYTES + command.length;
+    return switch (request) {
+      case WriteMessages.Batch batch -> OVERHEAD_BYTES * batch.count() + batch.records().length;
+      case RegionMessages.Envelope outer -> bytesOf(outer.request());
+      case RelayMessages.Relay relay -> bytesOf(relay.message());
+      case WriteMessages.Write write ->
+          OVERHEAD_BYTES + write.key().bytes().length + write.row().length;
+      case RepairMessages.RepairRow repair ->
+          OVERHEAD_BYTES + repair.key().bytes().length + repair.row().length;
+      case ForwardMessages.ForwardBatch batch -> {
+        long bytes = 0;
+        for (byte[] command : batch.commands()) {
+          bytes += OVERHEAD_BYTES + command.length;
+        }
+        yield bytes;
       }
-      return bytes;
-    }
-    return OVERHEAD_BYTES;
+      default -> OVERHEAD_BYTES;
+    };
   }
 
   /** Handles a reply; one whose request has ended is dropped. */

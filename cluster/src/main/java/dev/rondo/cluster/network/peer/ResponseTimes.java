@@ -28,7 +28,7 @@ final class ResponseTimes {
   private static long next(long estimate, long elapsed) {
     long step = estimate / STEPS_IN_ALL;
     long moved = elapsed > estimate ? estimate + STEPS_UP * step : estimate - step;
-    return Math.max(MIN_NANOS, Math.min(MAX_NANOS, moved));
+    return Math.clamp(moved, MIN_NANOS, MAX_NANOS);
   }
 
   /** The estimate, in nanoseconds. */

@@ -38,7 +38,7 @@ public interface ClockMessages {
 
     /** The nearest time that a reply can contain. */
     public static long bounded(long millis) {
-      return Math.max(0, Math.min(millis, MAX_MILLIS));
+      return Math.clamp(millis, 0, MAX_MILLIS);
     }
   }
 }

@@ -87,7 +87,7 @@ final class Rebalance {
         new ArcRing(owners, holders, nodes.size(), maxArcSlots, new ReplicaWalk(nodes, replicas));
     int pieces = (int) ((long) arcsToTakeFrom().length * total / Math.max(1, ownedByGivers(owned)));
     candidates =
-        Math.max(MIN_CANDIDATES, Math.min(MAX_CANDIDATES, CANDIDATES_IN_ALL / Math.max(1, pieces)));
+        Math.clamp(CANDIDATES_IN_ALL / Math.max(1, pieces), MIN_CANDIDATES, MAX_CANDIDATES);
     fair = FairShare.replicas(nodes, replicas);
     heldFirst = ring.held().clone();
     gainedFirst = ring.gained();

@@ -176,27 +176,25 @@ final class LeaseholderCodec {
   }
 
   static void write(Change.Effect effect, FieldWriter out) {
-    if (effect instanceof Change.Delete) {
-      out.u8(DELETE);
-    } else if (effect instanceof Change.PutString put) {
-      out.u8(
-              (put.ifExists() ? UPDATE_STRING : PUT_STRING)
-                  | expiryFlag(put)
-                  | (put.increment() == null ? 0 : HAS_INCREMENTS))
-          .bytes(put.value())
-          .i64(put.expireAtMillis());
-      if (put.increment() != null) {
-        write(put.increment(), out);
+    switch (effect) {
+      case Change.Delete _ -> out.u8(DELETE);
+      case Change.PutString put -> {
+        out.u8(
+                (put.ifExists() ? UPDATE_STRING : PUT_STRING)
+                    | expiryFlag(put)
+                    | (put.increment() == null ? 0 : HAS_INCREMENTS))
+            .bytes(put.value())
+            .i64(put.expireAtMillis());
+        if (put.increment() != null) {
+          write(put.increment(), out);
+        }
       }
-    } else if (effect instanceof Change.Edit edit) {
-      write(EDIT, edit.type(), edit.edits(), out);
-    } else if (effect instanceof Change.PutCollection put) {
-      write(PUT_COLLECTION | expiryFlag(put), put.type(), put.edits(), out)
-          .i64(put.expireAtMillis());
-    } else if (effect instanceof Change.Expire expire) {
-      out.u8(EXPIRE).i64(expire.expireAtMillis());
-    } else {
-      throw new IllegalArgumentException("no coordinator is sent " + effect.getClass());
+      case Change.Edit(var type, var edits) -> write(EDIT, type, edits, out);
+      case Change.PutCollection put ->
+          write(PUT_COLLECTION | expiryFlag(put), put.type(), put.edits(), out)
+              .i64(put.expireAtMillis());
+      case Change.Expire(long expireAtMillis) -> out.u8(EXPIRE).i64(expireAtMillis);
+      default -> throw new IllegalArgumentException("no coordinator is sent " + effect.getClass());
     }
   }
 

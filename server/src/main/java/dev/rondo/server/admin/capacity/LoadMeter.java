@@ -159,7 +159,7 @@ public final class LoadMeter {
   }
 
   private static int periodFor(long operationsPerSecond) {
-    return (int) Math.max(1, Math.min(MAX_PERIOD, operationsPerSecond / SAMPLES_PER_SECOND));
+    return (int) Math.clamp(operationsPerSecond / SAMPLES_PER_SECOND, 1, MAX_PERIOD);
   }
 
   /** The factor that converts a decaying weight to a rate. */

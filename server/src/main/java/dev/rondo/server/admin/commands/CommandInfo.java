@@ -63,32 +63,36 @@ final class CommandInfo {
   }
 
   private static void write(KeySpec.Begin begin, ReplyWriter out) {
-    if (begin instanceof Index index) {
-      type("index", 1, out);
-      number("index", index.position(), out);
-    } else if (begin instanceof Keyword keyword) {
-      type("keyword", 2, out);
-      out.bulk("keyword");
-      out.bulk(keyword.word());
-      number("startfrom", keyword.startFrom(), out);
-    } else if (begin instanceof Unknown) {
-      type("unknown", 0, out);
+    switch (begin) {
+      case Index(int position) -> {
+        type("index", 1, out);
+        number("index", position, out);
+      }
+      case Keyword keyword -> {
+        type("keyword", 2, out);
+        out.bulk("keyword");
+        out.bulk(keyword.word());
+        number("startfrom", keyword.startFrom(), out);
+      }
+      case Unknown _ -> type("unknown", 0, out);
     }
   }
 
   private static void write(KeySpec.Find find, ReplyWriter out) {
-    if (find instanceof Range range) {
-      type("range", 3, out);
-      number("lastkey", range.last(), out);
-      number("keystep", range.step(), out);
-      number("limit", range.limit(), out);
-    } else if (find instanceof KeyCount count) {
-      type("keynum", 3, out);
-      number("keynumidx", count.countIndex(), out);
-      number("firstkey", count.first(), out);
-      number("keystep", count.step(), out);
-    } else if (find instanceof Unknown) {
-      type("unknown", 0, out);
+    switch (find) {
+      case Range(int last, int step, int limit) -> {
+        type("range", 3, out);
+        number("lastkey", last, out);
+        number("keystep", step, out);
+        number("limit", limit, out);
+      }
+      case KeyCount(int countIndex, int first, int step) -> {
+        type("keynum", 3, out);
+        number("keynumidx", countIndex, out);
+        number("firstkey", first, out);
+        number("keystep", step, out);
+      }
+      case Unknown _ -> type("unknown", 0, out);
     }
   }
 

@@ -55,7 +55,7 @@ public final class KeySampler {
     }
     long nowMillis = clock.millis();
     long pauseMillis = PAUSE_FACTOR * (nowMillis - startedMillis);
-    dueMillis = nowMillis + Math.max(MIN_PAUSE_MILLIS, Math.min(pauseMillis, MAX_PAUSE_MILLIS));
+    dueMillis = nowMillis + Math.clamp(pauseMillis, MIN_PAUSE_MILLIS, MAX_PAUSE_MILLIS);
   }
 
   private void sample(int database, long startedMillis) {

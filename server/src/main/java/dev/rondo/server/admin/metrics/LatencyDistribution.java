@@ -43,7 +43,7 @@ public final class LatencyDistribution {
   public record Bin(long upToMicros, long count) {}
 
   static int bucketOf(long nanos) {
-    long value = Math.max(1L << MIN_EXPONENT, Math.min(nanos, (1L << (MAX_EXPONENT + 1)) - 1));
+    long value = Math.clamp(nanos, 1L << MIN_EXPONENT, (1L << (MAX_EXPONENT + 1)) - 1);
     int exponent = 63 - Long.numberOfLeadingZeros(value);
     int withinPower = (int) (value >>> (exponent - BITS_IN_POWER)) & (BUCKETS_IN_POWER - 1);
     return (exponent - MIN_EXPONENT) * BUCKETS_IN_POWER + withinPower;

@@ -106,6 +106,6 @@ public final class NodeCapacity {
   }
 
   private static double share(double value) {
-    return Math.max(0, Math.min(1, value));
+    return Math.clamp(value, 0, 1);
   }
 }

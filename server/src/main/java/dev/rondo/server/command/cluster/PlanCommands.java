@@ -99,7 +99,7 @@ final class PlanCommands {
   private static int weight(Invocation call) {
 
     long weight = Numbers.parseLong(call.argument(3));
-    return (int) Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, weight));
+    return Math.clamp(weight, Integer.MIN_VALUE, Integer.MAX_VALUE);
   }
 
   private void plan(Invocation call) {

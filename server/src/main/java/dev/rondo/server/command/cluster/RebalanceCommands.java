@@ -96,8 +96,7 @@ public final class RebalanceCommands {
     Map<NodeId, Integer> weights = new LinkedHashMap<>();
     for (Arguments in = new Arguments(call.arguments(), 2); in.hasNext(); ) {
       Arguments.require(in.take("WEIGHT", 2));
-      weights.put(
-          nodeId(in.nextText()), (int) Math.min(Integer.MAX_VALUE, Math.max(0, in.nextLong())));
+      weights.put(nodeId(in.nextText()), Math.clamp(in.nextLong(), 0, Integer.MAX_VALUE));
     }
     return weights;
   }

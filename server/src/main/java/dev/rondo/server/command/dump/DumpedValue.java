@@ -70,32 +70,27 @@ public final class DumpedValue {
 
   /** Stores a value under a key, with this expiry. */
   static <T> Change<T> put(T result, RestoredValue value, long expireAtMillis) {
-    if (value instanceof StringValue string) {
-      return Change.putString(result, string.bytes(), expireAtMillis);
-    }
-    if (value instanceof ListValue list) {
-      return Change.putCollection(
-          result, DataType.LIST, ListItems.EMPTY.pushing(list.elements(), false), expireAtMillis);
-    }
-    if (value instanceof StreamValue stream) {
-      return Change.putCollection(
-          result, DataType.STREAM, StreamDump.edits(stream), expireAtMillis);
-    }
     ElementEdits edits = new ElementEdits();
-    if (value instanceof SetValue set) {
-      set.members().forEach(edits::add);
-      return Change.putCollection(result, DataType.SET, edits, expireAtMillis);
-    }
-    if (value instanceof SortedSetValue sortedSet) {
-      sortedSet
-          .members()
-          .forEach(member -> edits.put(member.getKey(), Scores.encode(member.getValue())));
-      return Change.putCollection(result, DataType.SORTED_SET, edits, expireAtMillis);
-    }
-    ((HashValue) value)
-        .fields()
-        .forEach(field ->
+    return switch (value) {
+      case StringValue string -> Change.putString(result, string.bytes(), expireAtMillis);
+      case ListValue(var elements) ->
+          Change.putCollection(
+              result, DataType.LIST, ListItems.EMPTY.pushing(elements, false), expireAtMillis);
+      case StreamValue stream ->
+          Change.putCollection(result, DataType.STREAM, StreamDump.edits(stream), expireAtMillis);
+      case SetValue(var members) -> {
+        members.forEach(edits::add);
+        yield Change.putCollection(result, DataType.SET, edits, expireAtMillis);
+      }
+      case SortedSetValue(var members) -> {
+        members.forEach(member -> edits.put(member.getKey(), Scores.encode(member.getValue())));
+        yield Change.putCollection(result, DataType.SORTED_SET, edits, expireAtMillis);
+      }
+      case HashValue(var fields) -> {
+        fields.forEach(field ->
             edits.put(field.name(), HashFields.encode(field.value(), field.expireAtMillis())));
-    return Change.putCollection(result, DataType.HASH, edits, expireAtMillis);
+        yield Change.putCollection(result, DataType.HASH, edits, expireAtMillis);
+      }
+    };
   }
 }

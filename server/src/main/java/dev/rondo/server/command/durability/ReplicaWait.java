@@ -62,7 +62,7 @@ final class ReplicaWait {
 
   /** Asks all replicas of all keys once. */
   void ask() {
-    long patienceMillis = Math.max(1, Math.min(ROUND_MILLIS, endMillis - clock.millis()));
+    long patienceMillis = Math.clamp(endMillis - clock.millis(), 1, ROUND_MILLIS);
     int enough =
         wanted == 0 ? Integer.MAX_VALUE : (int) Math.min(wanted, Integer.MAX_VALUE - 1) + 1;
     // the key with the fewest copies decides; one that fails keeps its count

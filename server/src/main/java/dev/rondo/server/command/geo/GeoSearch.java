@@ -125,7 +125,7 @@ final class GeoSearch {
     if (latitude > NARROW_LATITUDE) {
       step -= latitude > VERY_NARROW_LATITUDE ? 2 : 1;
     }
-    return Math.max(1, Math.min(Geohash.MAX_STEP, step));
+    return Math.clamp(step, 1, Geohash.MAX_STEP);
   }
 
   /** The bounding box of a shape, in degrees. */

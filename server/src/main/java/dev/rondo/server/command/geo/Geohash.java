@@ -86,6 +86,6 @@ final class Geohash {
   }
 
   private static double clamp(double degrees, double max) {
-    return Math.max(-max, Math.min(max, degrees));
+    return Math.clamp(degrees, -max, max);
   }
 }

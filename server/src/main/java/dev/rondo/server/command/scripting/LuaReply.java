@@ -51,18 +51,13 @@ final class LuaReply {
   }
 
   private void writeOne(LuaData value) {
-    if (value instanceof Str text) {
-      out.bulk(text.bytes());
-    } else if (value instanceof Num number) {
-      out.integer(LuaNumbers.toLong(number.value()));
-    } else if (value instanceof Bool bool) {
-      bool(bool.value());
-    } else if (value instanceof Table table) {
-      table(table);
-    } else if (value instanceof LuaData.TooDeep) {
-      error(Bytes.of("ERR reached lua stack limit"), true);
-    } else {
-      out.nil();
+    switch (value) {
+      case Str(byte[] bytes) -> out.bulk(bytes);
+      case Num number -> out.integer(LuaNumbers.toLong(number.value()));
+      case Bool bool -> bool(bool.value());
+      case Table table -> table(table);
+      case LuaData.TooDeep _ -> error(Bytes.of("ERR reached lua stack limit"), true);
+      case LuaData.Nil _, LuaData.Null _, LuaData.Other _ -> out.nil();
     }
   }
 

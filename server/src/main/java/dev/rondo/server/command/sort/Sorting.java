@@ -154,7 +154,7 @@ final class Sorting {
 
   private List<byte[]> limited(List<byte[]> items) {
     int size = items.size();
-    int from = (int) Math.min(Math.max(query.offset(), 0), size);
+    int from = Math.clamp(query.offset(), 0, size);
     int count = query.count() < 0 ? size : (int) Math.min(query.count(), size);
     return items.subList(from, Math.min(size, from + count));
   }

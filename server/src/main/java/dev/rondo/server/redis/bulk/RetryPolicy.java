@@ -45,7 +45,7 @@ public final class RetryPolicy {
       throw failure;
     }
     stallReason = String.valueOf(failure.getMessage());
-    backoffMillis = Math.min(MAX_BACKOFF_MILLIS, Math.max(MIN_BACKOFF_MILLIS, 2 * backoffMillis));
+    backoffMillis = Math.clamp(2 * backoffMillis, MIN_BACKOFF_MILLIS, MAX_BACKOFF_MILLIS);
     sleeper.sleep(Duration.ofMillis(backoffMillis));
   }
 

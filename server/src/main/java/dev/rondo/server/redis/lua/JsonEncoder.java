@@ -55,21 +55,16 @@ final class JsonEncoder {
   }
 
   private void write(LuaData value, int depth) {
-    if (value instanceof Str text) {
-      string(text.bytes());
-    } else if (value instanceof Num number) {
-      number(number.value());
-    } else if (value instanceof Bool bool) {
-      ascii(bool.value() ? "true" : "false");
-    } else if (value instanceof LuaData.Nil || value instanceof LuaData.Null) {
-      ascii("null");
-    } else if (value instanceof LuaData.Other) {
-      throw LuaFailure.of("Cannot serialise " + value.typeName() + ": type not supported");
-    } else {
-      if (depth > maxDepth || !(value instanceof Table table)) {
-        throw LuaFailure.of("Cannot serialise, excessive nesting (" + depth + ")");
-      }
-      table(table, depth);
+    switch (value) {
+      case Str(byte[] bytes) -> string(bytes);
+      case Num(double number) -> number(number);
+      case Bool(boolean isTrue) -> ascii(isTrue ? "true" : "false");
+      case LuaData.Nil _, LuaData.Null _ -> ascii("null");
+      case LuaData.Other _ ->
+          throw LuaFailure.of("Cannot serialise " + value.typeName() + ": type not supported");
+      case Table table when depth <= maxDepth -> table(table, depth);
+      case Table _, LuaData.TooDeep _ ->
+          throw LuaFailure.of("Cannot serialise, excessive nesting (" + depth + ")");
     }
   }
 

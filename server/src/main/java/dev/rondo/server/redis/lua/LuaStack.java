@@ -201,20 +201,14 @@ final class LuaStack {
 
   /** Pushes a value without checking for room, which an empty stack always has. */
   void pushIntoRoom(LuaData value) {
-    if (value instanceof Bool bool) {
-      natives.lua_pushboolean(thread, bool.value() ? 1 : 0);
-    } else if (value instanceof Num number) {
-      natives.lua_pushnumber(thread, number.value());
-    } else if (value instanceof Str text) {
-      pushBytes(text.bytes());
-    } else if (value instanceof LuaData.Null) {
-      natives.lua_pushlightuserdata(thread, 0);
-    } else if (value == LuaData.OK) {
-      known.pushOk(thread);
-    } else if (value instanceof Table table) {
-      pushTable(table);
-    } else {
-      natives.lua_pushnil(thread);
+    switch (value) {
+      case Bool(boolean isTrue) -> natives.lua_pushboolean(thread, isTrue ? 1 : 0);
+      case Num(double number) -> natives.lua_pushnumber(thread, number);
+      case Str(byte[] bytes) -> pushBytes(bytes);
+      case LuaData.Null _ -> natives.lua_pushlightuserdata(thread, 0);
+      case Table _ when value == LuaData.OK -> known.pushOk(thread);
+      case Table table -> pushTable(table);
+      case LuaData.Nil _, LuaData.TooDeep _, LuaData.Other _ -> natives.lua_pushnil(thread);
     }
   }
 

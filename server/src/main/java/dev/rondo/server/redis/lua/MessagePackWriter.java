@@ -26,17 +26,16 @@ final class MessagePackWriter {
   }
 
   private void write(LuaData value, int depth) {
-    if (value instanceof Str text) {
-      length(text.bytes().length, 0xA0, 31, 0xD9, 0xDA, 0xDB);
-      out.writeBytes(text.bytes());
-    } else if (value instanceof Num number) {
-      number(number.value());
-    } else if (value instanceof Bool bool) {
-      out.write(bool.value() ? 0xC3 : 0xC2);
-    } else if (value instanceof Table table && depth < MAX_DEPTH) {
-      table(table, depth);
-    } else {
-      out.write(0xC0);
+    switch (value) {
+      case Str(byte[] bytes) -> {
+        length(bytes.length, 0xA0, 31, 0xD9, 0xDA, 0xDB);
+        out.writeBytes(bytes);
+      }
+      case Num number -> number(number.value());
+      case Bool bool -> out.write(bool.value() ? 0xC3 : 0xC2);
+      case Table table when depth < MAX_DEPTH -> table(table, depth);
+      case LuaData.Nil _, LuaData.Null _, LuaData.TooDeep _, LuaData.Other _, Table _ ->
+          out.write(0xC0);
     }
   }
 

@@ -112,31 +112,24 @@ public final class RdbPayload {
   private record Form(Stream<Piece> pieces, int version) {}
 
   private Form formOf(RestoredValue value) {
-    if (value instanceof StringValue string) {
-      return form(
-          SINCE_REDIS_2_6,
-          Stream.of(
-              into -> into.writeByte(RdbType.STRING), into -> into.writeString(string.bytes())));
-    }
-    if (value instanceof ListValue list) {
-      return form(SINCE_REDIS_2_6, RdbCollections.pieces(list));
-    }
-    if (value instanceof SetValue set) {
-      return form(SINCE_REDIS_2_6, RdbCollections.pieces(set));
-    }
-    if (value instanceof SortedSetValue sortedSet) {
-      return form(SINCE_REDIS_4_0, RdbCollections.pieces(sortedSet));
-    }
-    if (value instanceof HashValue hash) {
-      if (hash.hasExpiries() && version == VALKEY_9_VERSION) {
-        return form(version, RdbCollections.piecesOfValkey(hash));
-      }
-      return hash.hasExpiries() && writes(REDIS_7_4_VERSION)
-          ? form(REDIS_7_4_VERSION, RdbCollections.piecesWithExpiries(hash))
-          : form(SINCE_REDIS_2_6, RdbCollections.pieces(hash));
-    }
-    return form(
-        REDIS_7_0_VERSION, RdbStreamWriter.pieces((StreamValue) value, writes(REDIS_7_0_VERSION)));
+    return switch (value) {
+      case StringValue string ->
+          form(
+              SINCE_REDIS_2_6,
+              Stream.of(
+                  into -> into.writeByte(RdbType.STRING),
+                  into -> into.writeString(string.bytes())));
+      case ListValue list -> form(SINCE_REDIS_2_6, RdbCollections.pieces(list));
+      case SetValue set -> form(SINCE_REDIS_2_6, RdbCollections.pieces(set));
+      case SortedSetValue sortedSet -> form(SINCE_REDIS_4_0, RdbCollections.pieces(sortedSet));
+      case HashValue hash when hash.hasExpiries() && version == VALKEY_9_VERSION ->
+          form(version, RdbCollections.piecesOfValkey(hash));
+      case HashValue hash when hash.hasExpiries() && writes(REDIS_7_4_VERSION) ->
+          form(REDIS_7_4_VERSION, RdbCollections.piecesWithExpiries(hash));
+      case HashValue hash -> form(SINCE_REDIS_2_6, RdbCollections.pieces(hash));
+      case StreamValue stream ->
+          form(REDIS_7_0_VERSION, RdbStreamWriter.pieces(stream, writes(REDIS_7_0_VERSION)));
+    };
   }
 
   private Form form(int since, Stream<Piece> pieces) {

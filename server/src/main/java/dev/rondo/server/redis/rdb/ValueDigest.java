@@ -23,32 +23,25 @@ public final class ValueDigest {
    * active time of stream consumers, which Redis 7.0 does not store.
    */
   public static long of(RestoredValue value) {
-    if (value instanceof StringValue string) {
-      return with(RdbType.STRING, string.bytes());
-    }
-    if (value instanceof ListValue list) {
-      return inOrder(RdbType.LIST, list.elements());
-    }
-    long digest = 0;
-    if (value instanceof SetValue set) {
-      for (byte[] member : set.members()) {
-        digest += with(RdbType.SET, member);
-      }
-    } else if (value instanceof SortedSetValue sortedSet) {
-      for (Map.Entry<byte[], Double> member : sortedSet.members()) {
-        // 0.0 is added so that -0.0 equals 0.0
-        long score = Double.doubleToLongBits(member.getValue() + 0.0);
-        digest += with(with(RdbType.SORTED_SET, member.getKey()), score);
-      }
-    } else if (value instanceof HashValue hash) {
-      for (HashValue.Field field : hash.fields()) {
-        long pair = with(with(RdbType.HASH, field.name()), field.value());
-        digest += with(pair, field.expireAtMillis());
-      }
-    } else if (value instanceof StreamValue stream) {
-      digest = ofStream(stream);
-    }
-    return digest;
+    return switch (value) {
+      case StringValue string -> with(RdbType.STRING, string.bytes());
+      case ListValue(var elements) -> inOrder(RdbType.LIST, elements);
+      case SetValue(var members) ->
+          members.stream().mapToLong(member -> with(RdbType.SET, member)).sum();
+      case SortedSetValue(var members) -> members.stream().mapToLong(ValueDigest::ofScored).sum();
+      case HashValue(var fields) -> fields.stream().mapToLong(ValueDigest::ofField).sum();
+      case StreamValue stream -> ofStream(stream);
+    };
+  }
+
+  private static long ofScored(Map.Entry<byte[], Double> member) {
+    // 0.0 is added so that -0.0 equals 0.0
+    long score = Double.doubleToLongBits(member.getValue() + 0.0);
+    return with(with(RdbType.SORTED_SET, member.getKey()), score);
+  }
+
+  private static long ofField(HashValue.Field field) {
+    return with(with(with(RdbType.HASH, field.name()), field.value()), field.expireAtMillis());
   }
 
   private static long ofStream(StreamValue stream) {

@@ -148,7 +148,7 @@ public final class Plot {
 
   private static double y(double millis) {
     double share = (Math.log10(millis) + 1) / (DECADES.size() - 1);
-    return LATENCY_BOTTOM - (LATENCY_BOTTOM - TOP) * Math.max(0, Math.min(1, share));
+    return LATENCY_BOTTOM - (LATENCY_BOTTOM - TOP) * Math.clamp(share, 0, 1);
   }
 
   private void path(String steps, String colour, String attributes) {

@@ -157,7 +157,7 @@ final class RebalanceCommand implements Callable<Integer> {
       long own = loads.getOrDefault(address(member), 0L);
       if (own > 0) {
         double busyness = ((double) own / weight(member)) / ((double) load / weight);
-        double factor = Math.min(2, Math.max(0.5, 1 / busyness));
+        double factor = Math.clamp(1 / busyness, 0.5, 2);
         long rounded = Math.round(weight(member) * factor);
         wanted.put(
             String.valueOf(member.get("id")), (int) Math.min(MAX_WEIGHT, Math.max(1, rounded)));

@@ -116,7 +116,7 @@ final class ValueReader {
    * commands in a row for one key would not overlap.
    */
   private List<Key> ask(List<Key> wanted) throws IOException {
-    long most = Math.max(1, Math.min(MAX_ASKED_KEYS, ASKED_BYTES / meanBytes));
+    long most = Math.clamp(ASKED_BYTES / meanBytes, 1, MAX_ASKED_KEYS);
     List<Key> keys = wanted.subList(0, (int) Math.min(wanted.size(), most));
     for (Key key : keys) {
       if (!reportsExactExpiry) {

@@ -75,6 +75,6 @@ record PeerTraffic(
     double loopsInUse = Math.max(1, Math.min(loops, workPerNode() / workPerLoop));
     double links = nodes * loopsInUse * Math.max(1, nodes - 1);
     double perLink = (reads * sentPerRead() + writes * sentPerWrite()) / links;
-    return Math.pow(FULL_LINK / Math.max(SPARSE_LINK, Math.min(FULL_LINK, perLink)), LINK_EXPONENT);
+    return Math.pow(FULL_LINK / Math.clamp(perLink, SPARSE_LINK, FULL_LINK), LINK_EXPONENT);
   }
 }

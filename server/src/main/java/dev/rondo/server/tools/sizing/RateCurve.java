@@ -21,7 +21,7 @@ public record RateCurve(double busyWork, double exponent) {
 
   /** The CPU time of a request under this traffic, as a multiple of that on a busy node. */
   double factor(PeerTraffic traffic) {
-    double share = Math.max(IDLE_SHARE, Math.min(1, traffic.workPerNode() / busyWork));
+    double share = Math.clamp(traffic.workPerNode() / busyWork, IDLE_SHARE, 1);
     return Math.pow(share, -exponent);
   }
 }

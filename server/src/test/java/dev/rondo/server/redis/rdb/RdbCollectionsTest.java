@@ -92,25 +92,29 @@ class RdbCollectionsTest {
   }
 
   private static String shown(RestoredValue value) {
-    if (value instanceof ListValue list) {
-      return "list " + list.elements().stream().map(RdbCollectionsTest::hex).collect(joining(" "));
+    switch (value) {
+      case ListValue(var elements) -> {
+        return "list " + elements.stream().map(RdbCollectionsTest::hex).collect(joining(" "));
+      }
+      case SetValue(var members) -> {
+        return "set " + sorted(members.stream().map(RdbCollectionsTest::hex));
+      }
+      case HashValue(var fields) -> {
+        return "hash " + sorted(fields.stream().map(RdbCollectionsTest::field));
+      }
+      case StringValue string -> {
+        return "string " + hex(string.bytes());
+      }
+      case StreamValue _ -> {
+        return "stream"; // damage may turn another type into one
+      }
+      case SortedSetValue _ -> {
+        return "zset "
+            + sorted(
+                ((SortedSetValue) value)
+                    .members().stream().map(m -> hex(m.getKey()) + "=" + score(m.getValue())));
+      }
     }
-    if (value instanceof SetValue set) {
-      return "set " + sorted(set.members().stream().map(RdbCollectionsTest::hex));
-    }
-    if (value instanceof HashValue hash) {
-      return "hash " + sorted(hash.fields().stream().map(RdbCollectionsTest::field));
-    }
-    if (value instanceof StringValue string) {
-      return "string " + hex(string.bytes());
-    }
-    if (value instanceof StreamValue) {
-      return "stream"; // damage may turn another type into one
-    }
-    return "zset "
-        + sorted(
-            ((SortedSetValue) value)
-                .members().stream().map(m -> hex(m.getKey()) + "=" + score(m.getValue())));
   }
 
   private static String field(HashValue.Field field) {
