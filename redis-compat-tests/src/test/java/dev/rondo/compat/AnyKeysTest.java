@@ -62,7 +62,7 @@ class AnyKeysTest {
   }
 
   private static void atOnce(int clients, IntConsumer work) {
-    ExecutorService threads = Executors.newFixedThreadPool(clients);
+    ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     try {
       IntStream.range(0, clients)
           .mapToObj(i -> CompletableFuture.runAsync(() -> work.accept(i), threads))

@@ -53,7 +53,7 @@ class BackupTest {
     private final CompletableFuture<Void> end;
 
     Writer(RondoProcess node) {
-      end = CompletableFuture.runAsync(() -> write(node.port()), task -> new Thread(task).start());
+      end = CompletableFuture.runAsync(() -> write(node.port()), Thread::startVirtualThread);
     }
 
     private void write(int port) {

@@ -285,7 +285,7 @@ class BlockingTest extends AgainstEachServer {
   @Test
   void eachItemIsDeliveredOnce() throws InterruptedException {
     List<String> received = Collections.synchronizedList(new ArrayList<>());
-    ExecutorService threads = Executors.newFixedThreadPool(CONSUMERS);
+    ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     try (RedisClients clients = new RedisClients()) {
       for (int i = 0; i < CONSUMERS; i++) {
         Waiter waiter = clients.waiter();

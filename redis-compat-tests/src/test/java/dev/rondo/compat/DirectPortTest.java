@@ -249,7 +249,7 @@ class DirectPortTest {
       for (Consumer<String> client : clients.values()) {
         traffic.add(
             CompletableFuture.runAsync(
-                () -> sendUntil(isOver, client), task -> new Thread(task).start()));
+                () -> sendUntil(isOver, client), Thread::startVirtualThread));
       }
       try {
         for (RondoProcess node : cluster.nodes()) {

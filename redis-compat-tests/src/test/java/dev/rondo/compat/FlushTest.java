@@ -53,8 +53,8 @@ class FlushTest extends AgainstEachServer {
 
   private void writeFromManyClients() {
     IntStream.range(0, CLIENTS)
-        .mapToObj(client ->
-            CompletableFuture.runAsync(() -> write(client), task -> new Thread(task).start()))
+        .mapToObj(
+            client -> CompletableFuture.runAsync(() -> write(client), Thread::startVirtualThread))
         .toList()
         .forEach(CompletableFuture::join);
   }

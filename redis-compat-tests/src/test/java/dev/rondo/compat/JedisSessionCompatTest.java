@@ -111,7 +111,7 @@ class JedisSessionCompatTest extends JedisTestCase {
 
   @Test
   void manyThreads() {
-    ExecutorService threads = Executors.newFixedThreadPool(4);
+    ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     try {
       IntStream.range(0, 200)
           .mapToObj(

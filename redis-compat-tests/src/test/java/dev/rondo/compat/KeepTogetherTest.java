@@ -145,7 +145,7 @@ final class KeepTogetherTest {
       if (node != coordinator) {
         clients.add(
             CompletableFuture.runAsync(
-                () -> increment(at, stop, done, unknown), task -> new Thread(task).start()));
+                () -> increment(at, stop, done, unknown), Thread::startVirtualThread));
       }
     }
     try {

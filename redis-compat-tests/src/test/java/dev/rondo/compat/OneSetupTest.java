@@ -227,7 +227,7 @@ class OneSetupTest {
       await().until(() -> served(client, keys).size(), n -> n > 0 && n < keys.size() / 2);
       List<String> own = served(client, keys);
 
-      stop = CompletableFuture.runAsync(node::shutDown, task -> new Thread(task).start());
+      stop = CompletableFuture.runAsync(node::shutDown, Thread::startVirtualThread);
       await().until(() -> served(client, own).isEmpty());
       String moved = call(client, "set " + own.getFirst() + " 1").string();
       int successor = Integer.parseInt(moved.substring(moved.lastIndexOf(':') + 1));

@@ -42,7 +42,7 @@ class Redis8Test extends AgainstEachServer {
             return work.applyAsInt(client);
           }
         };
-    ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
+    ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     try {
       int sum = 0;
       for (Future<Integer> done : threads.invokeAll(Collections.nCopies(CLIENTS, task))) {

@@ -348,7 +348,7 @@ class ScriptTest extends AgainstEachServer {
   void scriptsOfManyClientsCountExactly() throws Exception {
     int clients = 8;
     int each = 250;
-    ExecutorService threads = Executors.newFixedThreadPool(clients);
+    ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     try {
       List<Callable<String>> tasks = new ArrayList<>();
       for (int i = 0; i < clients; i++) {

@@ -62,7 +62,7 @@ class Bucket4jTest extends AppTestCase {
   private static void tokensAreGivenOnce(ProxyManager<byte[]> manager, String key)
       throws Exception {
     int threads = 4;
-    ExecutorService pool = Executors.newFixedThreadPool(threads);
+    ExecutorService pool = Executors.newVirtualThreadPerTaskExecutor();
     try {
       Callable<Long> greedy =
           () -> {

@@ -177,7 +177,7 @@ class RedissonTest extends AppTestCase {
         return true;
       });
     }
-    ExecutorService threads = Executors.newFixedThreadPool(tasks.size());
+    ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     try {
       for (Future<Boolean> done : threads.invokeAll(tasks, 120, TimeUnit.SECONDS)) {
         assertThat(done.get()).isTrue();

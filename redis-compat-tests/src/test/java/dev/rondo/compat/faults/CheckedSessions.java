@@ -91,7 +91,7 @@ final class CheckedSessions implements AutoCloseable {
 
     Client(String prefix, RondoProcess node) {
       this.prefix = prefix;
-      this.end = CompletableFuture.runAsync(() -> run(node), task -> new Thread(task).start());
+      this.end = CompletableFuture.runAsync(() -> run(node), Thread::startVirtualThread);
     }
 
     private void run(RondoProcess node) {

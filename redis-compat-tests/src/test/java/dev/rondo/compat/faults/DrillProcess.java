@@ -43,7 +43,7 @@ final class DrillProcess implements AutoCloseable {
         CompletableFuture.supplyAsync(
                 () ->
                     reader.lines().peek(output::add).anyMatch(line -> line.endsWith(Drill.PASSED)),
-                task -> new Thread(task).start())
+                Thread::startVirtualThread)
             .completeOnTimeout(false, LIMIT_MINUTES, TimeUnit.MINUTES)
             .join();
     if (!hasPassed) {

@@ -107,7 +107,7 @@ class PlannedStopTest {
       try (Socket migration = target.accept()) {
         client.send("PING"); // it waits, so the node reads no further
         CompletableFuture<Void> stop =
-            CompletableFuture.runAsync(node::terminate, task -> new Thread(task).start());
+            CompletableFuture.runAsync(node::terminate, Thread::startVirtualThread);
         assertThat(stop).failsWithin(USUAL_STOP).withThrowableOfType(TimeoutException.class);
         client.send("GET", "x".repeat(UNREAD_BYTES)); // unread input must not reset the connection
         migration.getOutputStream().write("+OK\r\n+OK\r\n".getBytes(US_ASCII));

@@ -96,7 +96,7 @@ class UndoFlushUnderLoadTest {
       RondoProcess node = nodes.get(ends.size() % nodes.size());
       ends.add(
           CompletableFuture.runAsync(
-              () -> client.run(node, isStopping), task -> new Thread(task).start()));
+              () -> client.run(node, isStopping), Thread::startVirtualThread));
     }
     try {
       awaitRounds(clients, ends);

@@ -77,7 +77,7 @@ public final class LoopWatch implements AutoCloseable {
   /** Begins to watch a node that has started. */
   public LoopWatch(int port) throws IOException, IllegalConnectorArgumentsException {
     node = attach(port);
-    calls = CompletableFuture.supplyAsync(this::collect, task -> new Thread(task).start());
+    calls = CompletableFuture.supplyAsync(this::collect, Thread::startVirtualThread);
     List<ThreadReference> loops =
         node.allThreads().stream()
             .filter(thread -> thread.name().matches("rondo-(loop|gossip).*"))

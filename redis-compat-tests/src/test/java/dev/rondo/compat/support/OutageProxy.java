@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Forwards connections to a port of loopback, counts the uploaded bytes, and fails on demand. */
 public final class OutageProxy implements AutoCloseable {
   private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final int targetPort;
   private final AtomicLong uploaded = new AtomicLong();
   private final AtomicInteger broken = new AtomicInteger();

@@ -125,8 +125,7 @@ public final class RondoProcess extends ServerProcess {
     List<CompletableFuture<RondoProcess>> nodes =
         IntStream.range(0, count)
             .mapToObj(i ->
-                CompletableFuture.supplyAsync(
-                    () -> start.apply(i), task -> new Thread(task).start()))
+                CompletableFuture.supplyAsync(() -> start.apply(i), Thread::startVirtualThread))
             .toList();
     try {
       return nodes.stream().map(CompletableFuture::join).toList();
@@ -142,8 +141,7 @@ public final class RondoProcess extends ServerProcess {
   public static void closeAll(List<RondoProcess> nodes) {
     CompletableFuture.allOf(
             nodes.stream()
-                .map(node ->
-                    CompletableFuture.runAsync(node::close, task -> new Thread(task).start()))
+                .map(node -> CompletableFuture.runAsync(node::close, Thread::startVirtualThread))
                 .toArray(CompletableFuture<?>[]::new))
         .join();
   }

@@ -70,7 +70,7 @@ final class WarmJvm {
    */
   OptionalInt awaitEnd(Duration limit) {
     OptionalInt exitCode =
-        CompletableFuture.supplyAsync(this::readExitCode, task -> new Thread(task).start())
+        CompletableFuture.supplyAsync(this::readExitCode, Thread::startVirtualThread)
             .completeOnTimeout(OptionalInt.empty(), limit.toMillis(), TimeUnit.MILLISECONDS)
             .join();
     if (exitCode.isPresent()) {

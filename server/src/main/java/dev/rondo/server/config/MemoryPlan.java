@@ -74,7 +74,7 @@ public record MemoryPlan(
    * needs it for sockets and files.
    */
   static long defaultNodeBytes(long machineBytes) {
-    long wanted = clamp(machineBytes / 4, MIN_DEFAULT_BYTES, MAX_DEFAULT_BYTES);
+    long wanted = Math.clamp(machineBytes / 4, MIN_DEFAULT_BYTES, MAX_DEFAULT_BYTES);
     return Math.max(MIN_NODE_BYTES, Math.min(wanted, machineBytes - machineBytes / 8));
   }
 
@@ -92,7 +92,7 @@ public record MemoryPlan(
     long others = FIXED_NATIVE_BYTES + nodeBytes / 64;
     long direct =
         Math.max(
-            clamp(nodeBytes / 16, MIN_DIRECT_BYTES, USUAL_DIRECT_BYTES),
+            Math.clamp(nodeBytes / 16, MIN_DIRECT_BYTES, USUAL_DIRECT_BYTES),
             Math.min(nodeBytes / 32, MAX_DIRECT_BYTES));
     long scripts = Math.min(nodeBytes / 16, MAX_SCRIPT_BYTES);
     long heapAndTables = nodeBytes - blockCache - others - direct - scripts - FIXED_RUNTIME_BYTES;
@@ -122,7 +122,7 @@ public record MemoryPlan(
 
   /** The most that the collector's young generation takes of the heap. */
   public long youngBytes() {
-    return clamp(heapBytes / 32, MIN_YOUNG_BYTES, MAX_YOUNG_BYTES);
+    return Math.clamp(heapBytes / 32, MIN_YOUNG_BYTES, MAX_YOUNG_BYTES);
   }
 
   /** The part of the heap that belongs to rows even when all limits are reached at once. */
@@ -159,9 +159,5 @@ public record MemoryPlan(
         scriptBytes,
         runtimeBytes,
         Math.min(payloadBytes, actualHeapBytes / 32 * 9));
-  }
-
-  private static long clamp(long value, long min, long max) {
-    return Math.max(min, Math.min(max, value));
   }
 }

@@ -193,7 +193,7 @@ class DoctorTest {
     CompletableFuture<Ran> waiting =
         CompletableFuture.supplyAsync(
             () -> first.rondo("doctor", "--may-stop", second.address(), "--wait"),
-            task -> new Thread(task).start());
+            Thread::startVirtualThread);
     second.close();
     awaitFinding(first, Check.NO_QUORUM);
 
@@ -212,7 +212,7 @@ class DoctorTest {
     try (Socket client = new Socket(InetAddress.getLoopbackAddress(), third.port)) {
       client.getOutputStream().write("PING\r\n".getBytes(StandardCharsets.UTF_8));
       assertThat(client.getInputStream().read()).isEqualTo('+');
-      stopped = CompletableFuture.runAsync(third::close, task -> new Thread(task).start());
+      stopped = CompletableFuture.runAsync(third::close, Thread::startVirtualThread);
 
       awaitFinding(first, Check.NODE_CATCHING_UP, third.address());
       assertThat(first.rondo("doctor", "--may-stop", "self").status()).isEqualTo(3);

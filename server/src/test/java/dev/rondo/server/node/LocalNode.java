@@ -60,7 +60,7 @@ public final class LocalNode implements AutoCloseable {
   /** Stops nodes at the same time. A parallel stream would wait for the threads of other tests. */
   static void stopAll(List<LocalNode> nodes) {
     nodes.stream()
-        .map(node -> CompletableFuture.runAsync(node::stop, task -> new Thread(task).start()))
+        .map(node -> CompletableFuture.runAsync(node::stop, Thread::startVirtualThread))
         .toList()
         .forEach(CompletableFuture::join);
   }
@@ -167,7 +167,7 @@ public final class LocalNode implements AutoCloseable {
       socket.setSoTimeout(60_000);
       CompletableFuture<String> replies =
           CompletableFuture.supplyAsync(
-              () -> in.lines().collect(Collectors.joining("\n")), task -> new Thread(task).start());
+              () -> in.lines().collect(Collectors.joining("\n")), Thread::startVirtualThread);
       PrintWriter out = new PrintWriter(socket.getOutputStream(), false, UTF_8);
       Stream.concat(commands, Stream.of("QUIT")).forEach(command -> out.print(command + "\r\n"));
       out.flush();

@@ -1,8 +1,8 @@
 package dev.rondo.storage.compression;
 
 import com.github.luben.zstd.Zstd;
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.bytes.ByteCursor;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,10 +23,6 @@ public final class DictionaryTrainer {
 
   /** Another dictionary must make bodies this much smaller than the current one does. */
   private static final double MIN_IMPROVEMENT = 0.95;
-
-  /** Reused, because only the garbage collector frees a direct buffer. */
-  @GuardedBy("DictionaryTrainer.class")
-  private static @Nullable ByteBuffer workspace;
 
   private DictionaryTrainer() {}
 
@@ -76,25 +72,24 @@ public final class DictionaryTrainer {
     }
   }
 
-  /** Null if the samples are too few or too uniform. */
+  /** Null if the samples are too few or too uniform. One training at a time bounds the memory. */
   private static synchronized byte @Nullable [] trainWithZstd(List<byte[]> samples) {
     if (samples.size() < MIN_TRAINING_SAMPLES) {
       return null;
     }
-    if (workspace == null) {
-      workspace = ByteBuffer.allocateDirect(MAX_SAMPLE_BYTES + DICTIONARY_BYTES);
-    }
-    ByteBuffer input = workspace.slice(0, MAX_SAMPLE_BYTES);
-    ByteBuffer trained = workspace.slice(MAX_SAMPLE_BYTES, DICTIONARY_BYTES);
-    samples.forEach(input::put);
-    int[] sizes = samples.stream().mapToInt(sample -> sample.length).toArray();
     ZstdContext.prepare();
-    long length = Zstd.trainFromBufferDirect(input, sizes, trained, false);
-    if (Zstd.isError(length)) {
-      return null;
+    try (Arena arena = Arena.ofConfined()) {
+      ByteBuffer input = arena.allocate(MAX_SAMPLE_BYTES).asByteBuffer();
+      ByteBuffer trained = arena.allocate(DICTIONARY_BYTES).asByteBuffer();
+      samples.forEach(input::put);
+      int[] sizes = samples.stream().mapToInt(sample -> sample.length).toArray();
+      long length = Zstd.trainFromBufferDirect(input, sizes, trained, false);
+      if (Zstd.isError(length)) {
+        return null;
+      }
+      byte[] content = new byte[(int) length];
+      trained.get(0, content);
+      return content;
     }
-    byte[] content = new byte[(int) length];
-    trained.get(0, content);
-    return content;
   }
 }

@@ -3,6 +3,7 @@ package dev.rondo.server.redis.lua;
 import dev.rondo.server.redis.lua.LuaData.Num;
 import dev.rondo.server.redis.lua.LuaData.Str;
 import dev.rondo.server.redis.lua.LuaData.Table;
+import java.lang.foreign.Arena;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -184,13 +185,15 @@ public final class LuaState implements AutoCloseable {
   private @Nullable String loadAsItIs(byte[] source, String name) {
     boolean isBinary = source.length > 0 && source[0] == '\033';
     int length = source.length + (isBinary ? 1 : 0);
-    ByteBuffer chunk = ByteBuffer.allocateDirect(length);
-    if (isBinary) {
-      chunk.put((byte) ' ');
-    }
-    chunk.put(source);
-    if (natives.luaJ_loadbuffer(thread, chunk, length, name) == 0) {
-      return null;
+    try (Arena arena = Arena.ofConfined()) {
+      ByteBuffer chunk = arena.allocate(length).asByteBuffer();
+      if (isBinary) {
+        chunk.put((byte) ' ');
+      }
+      chunk.put(source);
+      if (natives.luaJ_loadbuffer(thread, chunk, length, name) == 0) {
+        return null;
+      }
     }
     String why = new String(stack().bytes(-1), StandardCharsets.ISO_8859_1);
     natives.lua_settop(thread, 0);

@@ -1,5 +1,6 @@
 package dev.rondo.server.redis.lua;
 
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -37,10 +38,19 @@ final class StringChunk {
 
   void push(LuaNatives natives, long thread, byte[] bytes) {
     int length = before.length + Long.BYTES + bytes.length + 1 + behind.length;
-    ByteBuffer chunk = length <= SMALL_BYTES ? buffer.clear() : ByteBuffer.allocateDirect(length);
+    if (length <= SMALL_BYTES) {
+      push(natives, thread, bytes, buffer.clear());
+      return;
+    }
+    try (Arena arena = Arena.ofConfined()) {
+      push(natives, thread, bytes, arena.allocate(length).asByteBuffer());
+    }
+  }
+
+  private void push(LuaNatives natives, long thread, byte[] bytes, ByteBuffer chunk) {
     chunk.order(ByteOrder.nativeOrder());
     chunk.put(before).putLong(bytes.length + 1L).put(bytes).put((byte) 0).put(behind);
-    int failed = natives.luaJ_loadbuffer(thread, chunk, length, "=");
+    int failed = natives.luaJ_loadbuffer(thread, chunk, chunk.position(), "=");
     if (failed == 0) {
       failed = natives.lua_pcall(thread, 0, 1, 0);
     }

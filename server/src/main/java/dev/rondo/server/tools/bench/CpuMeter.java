@@ -159,7 +159,7 @@ public final class CpuMeter implements Bench.Period {
             answer.completeExceptionally(e);
           }
         };
-    new Thread(ask, "rondo-cpu-meter").start();
+    Thread.ofVirtual().name("rondo-cpu-meter").start(ask);
   }
 
   @Override

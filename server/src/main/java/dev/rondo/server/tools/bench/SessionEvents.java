@@ -57,9 +57,7 @@ public final class SessionEvents implements AutoCloseable {
     connection.call("PSUBSCRIBE", prefix + WebWorkload.CREATED_CHANNEL + "*");
     connection.call("SUBSCRIBE", "__keyevent@0__:del", "__keyevent@0__:expired");
     connection.waitForever();
-    Thread reader = new Thread(() -> discardMessages(connection), "rondo-subscriber");
-    reader.setDaemon(true);
-    reader.start();
+    Thread.ofVirtual().name("rondo-subscriber").start(() -> discardMessages(connection));
   }
 
   private void discardMessages(RedisConnection connection) {

@@ -211,9 +211,7 @@ final class BenchCommand implements Callable<Integer> {
         bench.fill();
       }
       if (readsPhases) {
-        Thread reader = new Thread(() -> readPhases(bench), "rondo-phases");
-        reader.setDaemon(true);
-        reader.start();
+        Thread.ofVirtual().name("rondo-phases").start(() -> readPhases(bench));
       }
       // loading the formatter with the first row would delay requests
       var _ = String.format(Locale.ROOT, "%5.2f %5d", 0.1, 1L);

@@ -34,9 +34,7 @@ final class EventFeed implements ChangeFeed {
 
   @Override
   public void start() {
-    Thread thread = new Thread(this::follow, "rondo-import-changes");
-    thread.setDaemon(true);
-    thread.start();
+    Thread.ofVirtual().name("rondo-import-changes").start(this::follow);
   }
 
   private void follow() {

@@ -105,9 +105,8 @@ final class ReplicationFeed extends RedisSocketReplicator implements ChangeFeed 
 
   @Override
   public void start() {
-    Thread thread = new Thread(this::follow, "rondo-import-changes");
-    thread.setDaemon(true);
-    thread.start();
+    // a platform thread, because parsing a snapshot keeps it busy for minutes
+    Thread.ofPlatform().daemon().name("rondo-import-changes").start(this::follow);
   }
 
   private void follow() {
