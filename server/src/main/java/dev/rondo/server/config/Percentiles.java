@@ -1,5 +1,7 @@
 package dev.rondo.server.config;
 
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -12,14 +14,19 @@ import java.util.stream.Collectors;
 public record Percentiles(List<Double> values) {
   private static final int MAX_VALUES = 64;
 
+  /** As in the {@code %f} of C. */
+  private static final int PLACES = 6;
+
   public Percentiles {
     values = List.copyOf(values);
   }
 
   /** A percentile as Redis names it: {@code 50}, {@code 99.9}. */
   public static String name(double percentile) {
-    String text = Double.toString(percentile);
-    return text.endsWith(".0") ? text.substring(0, text.length() - 2) : text;
+    return new BigDecimal(percentile)
+        .setScale(PLACES, RoundingMode.HALF_EVEN)
+        .stripTrailingZeros()
+        .toPlainString();
   }
 
   static final ValueType<Percentiles> TYPE =

@@ -17,15 +17,15 @@ record GeoPoint(double longitude, double latitude) {
 
   /** The great-circle distance, in metres (haversine formula). */
   double metersTo(GeoPoint other) {
-    double v = Math.sin((Math.toRadians(other.longitude) - Math.toRadians(longitude)) / 2);
+    double v = StrictMath.sin((Math.toRadians(other.longitude) - Math.toRadians(longitude)) / 2);
     if (v == 0) {
       return metersInLatitude(other);
     }
     double lat1 = Math.toRadians(latitude);
     double lat2 = Math.toRadians(other.latitude);
-    double u = Math.sin((lat2 - lat1) / 2);
-    double a = u * u + Math.cos(lat1) * Math.cos(lat2) * v * v;
-    return 2 * EARTH_RADIUS_METERS * Math.asin(Math.sqrt(a));
+    double u = StrictMath.sin((lat2 - lat1) / 2);
+    double a = u * u + StrictMath.cos(lat1) * StrictMath.cos(lat2) * v * v;
+    return 2 * EARTH_RADIUS_METERS * StrictMath.asin(Math.sqrt(a));
   }
 
   /** The distance along a meridian, in metres. */
