@@ -5,15 +5,10 @@
 # Settings are options behind "server", or variables: RONDO_NODE_MEMORY is node-memory.
 FROM debian:trixie-slim
 
-# The release of Java to install, unless the base image has Java. From 25 on, the trained
-# class archive also has method profiles.
-ARG JAVA_RELEASE=25
-
 # a fixed number, because Kubernetes compares and assigns numbers
 RUN useradd --system --uid 900 --home-dir /var/lib/rondo --shell /usr/sbin/nologin rondo
 RUN --mount=type=bind,target=/packages \
     apt-get update \
-    && { command -v java || apt-get install -y --no-install-recommends "openjdk-$JAVA_RELEASE-jre-headless"; } \
     && apt-get install -y --no-install-recommends /packages/rondo_*_all.deb \
     && rm -rf /var/lib/apt/lists/*
 

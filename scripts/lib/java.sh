@@ -2,8 +2,8 @@
 # Finds Java, for the other scripts to source.
 #
 # Sets: java          path of the java command
-#       java_version  its version, such as 17.0.15
-#       java_feature  its feature release, a number such as 17
+#       java_version  its version, such as 25.0.3
+#       java_feature  its feature release, a number such as 25
 #       native_flags  the JVM options that every program with Rondo's jars needs
 #       load_flags    the JVM options of a load generator
 # Expects: die        a function that prints its arguments and ends the script
@@ -14,7 +14,7 @@ load_flags=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmn16m -XX:MaxTenuringThre
   -Dio.netty.leakDetection.level=disabled -Dio.netty.jfr.enabled=false)
 
 find_java() {
-  local install="install Java 17 or newer (Debian: apt-get install openjdk-17-jre-headless)"
+  local install="install Java 25 or newer (Debian 13: apt-get install openjdk-25-jdk-headless)"
   if [[ -n "${JAVA_HOME:-}" ]]; then
     java="$JAVA_HOME/bin/java"
     [[ -x "$java" ]] || die "JAVA_HOME is $JAVA_HOME, but there is no bin/java in it."
@@ -24,11 +24,10 @@ find_java() {
   java_version="$(read_java_version)"
   java_feature="${java_version%%.*}"
   [[ "$java_feature" =~ ^[0-9]+$ ]] || die "Cannot determine the version of $java."
-  ((java_feature >= 17)) || die "Java $java_version at $java is too old: $install."
-  # Netty and RocksDB call native code, and Netty uses sun.misc.Unsafe: allowed here, newer JVMs
-  # neither warn nor make Netty take a slower way.
-  native_flags=(--enable-native-access=ALL-UNNAMED)
-  ((java_feature < 23)) || native_flags+=(--sun-misc-unsafe-memory-access=allow)
+  ((java_feature >= 25)) || die "Java $java_version at $java is too old: $install."
+  # Netty and RocksDB call native code, and Netty uses sun.misc.Unsafe. Without these permissions,
+  # the JVM warns, and Netty takes a slower way.
+  native_flags=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
 }
 
 # The release file answers without starting a JVM.

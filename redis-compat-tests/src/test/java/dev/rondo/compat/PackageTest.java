@@ -157,12 +157,12 @@ class PackageTest {
         .contains("\ndir /var/lib/rondo\n");
   }
 
-  /** Debian's Java 25 provides no {@code java17-runtime-headless}. */
   @Test
-  void theDebianPackageAcceptsEveryJavaFrom17On() {
+  void theDebianPackageRequiresJava25() {
     Prerequisites.requireProgram("dpkg-deb");
     assertThat(shell("dpkg-deb --field rondo_*.deb Depends"))
-        .contains("| java-runtime-headless (>= 17)");
+        .contains(
+            " openjdk-25-jre-headless | java25-runtime-headless | java-runtime-headless (>= 25),");
   }
 
   @Test
@@ -211,11 +211,33 @@ class PackageTest {
   }
 
   @Test
-  void java25NeitherStoresNorLoadsMachineCode() throws IOException {
-    Path home = Files.createDirectories(directory.resolve("java25/bin")).getParent();
-    Files.writeString(home.resolve("release"), "JAVA_VERSION=\"25.0.3\"\n");
+  void anOlderJavaOrMavenGetsOneLineThatSaysWhatToInstall() throws IOException {
+    List<String> oldJava = List.of("env", "JAVA_HOME=" + javaThatPrintsItsOptions("24.0.2"));
+    Path mvn = Files.createDirectories(directory.resolve("maven/bin")).resolve("mvn");
+    Files.writeString(mvn, "#!/bin/sh\necho Apache Maven 3.9.11\n");
+    Files.setPosixFilePermissions(mvn, PosixFilePermissions.fromString("rwx------"));
+
+    Program.Result server = Launcher.run(oldJava, LIMIT, "rondo", "server");
+    Program.Result build =
+        Program.run(
+            LIMIT, "", List.of("env", "MAVEN_HOME=" + directory.resolve("maven"), "../mvnw"));
+
+    assertThat(List.of(server.exitCode(), build.exitCode())).containsOnly(1);
+    assertThat(server.output()).hasLineCount(1).contains("install Java 25 or newer");
+    assertThat(build.output()).hasLineCount(1).contains("install Maven 3.10 or newer");
+  }
+
+  private static Path javaThatPrintsItsOptions(String version) throws IOException {
+    Path home = Files.createDirectories(directory.resolve("java-" + version + "/bin")).getParent();
+    Files.writeString(home.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
     Path java = Files.writeString(home.resolve("bin/java"), "#!/bin/sh\necho \"$@\"\n");
     Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
+    return home;
+  }
+
+  @Test
+  void java25NeitherStoresNorLoadsMachineCode() throws IOException {
+    Path home = javaThatPrintsItsOptions("25.0.3");
 
     // the nodes of a training are started like any other
     assertThat(Launcher.run(List.of("env", "JAVA_HOME=" + home), LIMIT, "rondo", "server").output())

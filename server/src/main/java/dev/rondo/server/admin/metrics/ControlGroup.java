@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * The memory limit that Linux sets for the process's control group: a container, a service. Both
  * versions of control groups are read. A group is also bound by the limits of those above it, which
- * the JVM does not look at in version 2 before release 24.
+ * Java's own figure ignores in version 2.
  */
 final class ControlGroup {
   static final long NO_LIMIT = Long.MAX_VALUE;

@@ -1,8 +1,6 @@
 package dev.rondo.server.tools.cli;
 
-import com.sun.management.HotSpotDiagnosticMXBean;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -12,18 +10,11 @@ import java.util.stream.Stream;
 /**
  * What {@link JvmOptions} must know about the Java that will run a node.
  *
- * @param release the feature release: 17, 25
  * @param cpus how many the process may use
  * @param hasHugePages whether the system gives transparent huge pages to a process that asks
  * @param isCollectorChosen whether the operator names a collector; a JVM refuses two
- * @param trimsNativeHeap whether it has that option, which updates of 17 and 21 have added
  */
-record JvmFeatures(
-    int release,
-    int cpus,
-    boolean hasHugePages,
-    boolean isCollectorChosen,
-    boolean trimsNativeHeap) {
+record JvmFeatures(int cpus, boolean hasHugePages, boolean isCollectorChosen) {
   private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
   private static final Pattern COLLECTOR =
       Pattern.compile("-XX:\\+Use(G1|Z|Shenandoah|Parallel|Serial)GC\\b");
@@ -33,21 +24,7 @@ record JvmFeatures(
     boolean isChosen =
         Stream.of("RONDO_JAVA_OPTS", "JDK_JAVA_OPTIONS", "JAVA_TOOL_OPTIONS")
             .anyMatch(name -> COLLECTOR.matcher(environment.getOrDefault(name, "")).find());
-    return new JvmFeatures(
-        Runtime.version().feature(),
-        Runtime.getRuntime().availableProcessors(),
-        offersHugePages(),
-        isChosen,
-        hasOption("TrimNativeHeapInterval"));
-  }
-
-  static boolean hasOption(String name) {
-    try {
-      var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-      return jvm != null && jvm.getVMOption(name) != null;
-    } catch (IllegalArgumentException unknown) {
-      return false;
-    }
+    return new JvmFeatures(Runtime.getRuntime().availableProcessors(), offersHugePages(), isChosen);
   }
 
   private static boolean offersHugePages() {

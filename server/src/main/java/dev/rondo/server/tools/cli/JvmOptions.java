@@ -27,20 +27,6 @@ final class JvmOptions {
 
   private static final int CODE_MEGABYTES = 64;
 
-  /** From this release on, the collector frees compiled code (JDK-8290025). */
-  private static final int NO_SWEEPER_RELEASE = 20;
-
-  /** From this release on, native calls without permission are warned about. */
-  private static final int NATIVE_ACCESS_RELEASE = 22;
-
-  /**
-   * From this release on, Unsafe's memory access without permission is warned about, later refused.
-   */
-  private static final int UNSAFE_ACCESS_RELEASE = 23;
-
-  /** From this release on, a higher G1ConfidencePercent means a smaller margin (JDK-8337269). */
-  private static final int INVERTED_CONFIDENCE_RELEASE = 24;
-
   /** With up to this many CPUs, the optimizing compiler has a single thread. */
   private static final int FEW_CPUS = 3;
 
@@ -59,20 +45,12 @@ final class JvmOptions {
     options.add("-XX:ReservedCodeCacheSize=" + CODE_MEGABYTES + "m");
     // keeps optimised code together; the default does that only in a much larger cache
     options.add("-XX:+SegmentedCodeCache");
-    if (java.release() < NO_SWEEPER_RELEASE) {
-      // Each sweep visits all compiled code, and after some 200 sweeps it drops what it has not
-      // seen on a stack. By default one follows each 0.5% of change, which is little in this cache.
-      options.add("-XX:SweeperThreshold=10");
-    }
 
     if (!java.isCollectorChosen()) {
       options.addAll(collector(plan, java));
     }
-    if (java.trimsNativeHeap()) {
-      // glibc keeps what RocksDB and the compiler have freed: tens of megabytes after a burst of
-      // work
-      options.add("-XX:TrimNativeHeapInterval=60000");
-    }
+    // glibc keeps what RocksDB and the compiler have freed: tens of megabytes after a burst of work
+    options.add("-XX:TrimNativeHeapInterval=60000");
     // lent memory is taken back when the heap is full, not because it was unused for a while
     options.add("-XX:SoftRefLRUPolicyMSPerMB=1000000");
     // Netty would record the stacks of sampled buffers
@@ -87,12 +65,9 @@ final class JvmOptions {
     // clients of the admin port must not block its threads: seconds for a request, for a response
     options.add("-Dsun.net.httpserver.maxReqTime=10");
     options.add("-Dsun.net.httpserver.maxRspTime=30");
-    if (java.release() >= NATIVE_ACCESS_RELEASE) {
-      options.add("--enable-native-access=ALL-UNNAMED");
-    }
-    if (java.release() >= UNSAFE_ACCESS_RELEASE) {
-      options.add("--sun-misc-unsafe-memory-access=allow");
-    }
+    // for those who start Java without the launcher, which passes these two as well
+    options.add("--enable-native-access=ALL-UNNAMED");
+    options.add("--sun-misc-unsafe-memory-access=allow");
     return options;
   }
 
@@ -135,8 +110,7 @@ final class JvmOptions {
             + Math.min(MAX_RESERVE_PERCENT, 1 + 100 * RESERVE_BYTES / plan.heapBytes()));
     options.add("-XX:G1HeapWastePercent=1");
     // the margin for a varying load would keep G1 marking for minutes after a bulk load
-    options.add(
-        "-XX:G1ConfidencePercent=" + (java.release() >= INVERTED_CONFIDENCE_RELEASE ? 99 : 1));
+    options.add("-XX:G1ConfidencePercent=99");
     // a node unloads no classes, and looking for them is most of the pause that ends marking
     options.add("-XX:-ClassUnloadingWithConcurrentMark");
     // garbage between slabs of rows would otherwise stay until a full collection

@@ -12,9 +12,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "prepare",
     description = {
-      "Trains the class archive, so that nodes start sooner.",
-      "The training runs a private cluster for about two minutes. On Java 25, nodes then also reach"
-          + " their full speed sooner."
+      "Trains the class archive, so that nodes start and reach their full speed sooner.",
+      "The training runs a private cluster for about two minutes."
     })
 final class PrepareCommand implements Callable<Integer> {
   @Option(names = "--if-needed", description = "Trains only if there is no trained archive.")

@@ -9,30 +9,18 @@ import org.junit.jupiter.api.Test;
 class JvmOptionsTest {
   private static final MemoryPlan PLAN = MemoryPlan.of(4L << 30);
 
-  private static JvmFeatures plain(int release) {
-    return new JvmFeatures(release, 8, false, false, false);
-  }
-
   @Test
   void membersInlineLessOnlyOnFewCpus() {
-    assertThat(JvmOptions.ofMember(new JvmFeatures(17, 3, false, false, false)))
+    assertThat(JvmOptions.ofMember(new JvmFeatures(3, false, false)))
         .contains("-XX:MaxInlineLevel=9", "-Drondo.warm-up.nice=12");
-    assertThat(JvmOptions.ofMember(new JvmFeatures(17, 4, false, false, false)))
+    assertThat(JvmOptions.ofMember(new JvmFeatures(4, false, false)))
         .containsExactly("-XX:PerMethodTrapLimit=1", "-XX:PerBytecodeTrapLimit=0");
   }
 
   @Test
   void usesHugePagesWhereTheSystemHasThem() {
-    assertThat(JvmOptions.of(PLAN, new JvmFeatures(17, 8, true, false, false)))
+    assertThat(JvmOptions.of(PLAN, new JvmFeatures(8, true, false)))
         .contains("-XX:+UseTransparentHugePages");
-  }
-
-  @Test
-  void returnsFreedNativeMemoryIfThisJavaCan() {
-    assertThat(JvmOptions.of(PLAN, new JvmFeatures(17, 8, false, false, true)))
-        .contains("-XX:TrimNativeHeapInterval=60000");
-    assertThat(JvmFeatures.hasOption("MaxHeapSize")).isTrue();
-    assertThat(JvmFeatures.hasOption("OfALaterRelease")).isFalse();
   }
 
   @Test
@@ -43,7 +31,7 @@ class JvmOptionsTest {
 
   @Test
   void boundsEveryKindOfMemory() {
-    assertThat(JvmOptions.of(PLAN, plain(17)))
+    assertThat(JvmOptions.of(PLAN, new JvmFeatures(8, false, false)))
         .containsExactly(
             "-Xmx3169m",
             "-XX:MaxDirectMemorySize=128m",
@@ -52,7 +40,6 @@ class JvmOptionsTest {
             "-XX:MetaspaceSize=64m",
             "-XX:ReservedCodeCacheSize=64m",
             "-XX:+SegmentedCodeCache",
-            "-XX:SweeperThreshold=10",
             "-XX:+UseG1GC",
             "-XX:MaxGCPauseMillis=10",
             "-XX:NewSize=99m",
@@ -60,31 +47,20 @@ class JvmOptionsTest {
             "-XX:MaxTenuringThreshold=2",
             "-XX:G1ReservePercent=2",
             "-XX:G1HeapWastePercent=1",
-            "-XX:G1ConfidencePercent=1",
+            "-XX:G1ConfidencePercent=99",
             "-XX:-ClassUnloadingWithConcurrentMark",
             "-XX:+UnlockExperimentalVMOptions",
             "-XX:G1MixedGCLiveThresholdPercent=95",
             "-XX:G1HeapRegionSize=16m",
+            "-XX:TrimNativeHeapInterval=60000",
             "-XX:SoftRefLRUPolicyMSPerMB=1000000",
             "-Dio.netty.leakDetection.level=disabled",
             "-Dio.netty.jfr.enabled=false",
             "-XX:+PerfDisableSharedMem",
             "-XX:+ExitOnOutOfMemoryError",
             "-Dsun.net.httpserver.maxReqTime=10",
-            "-Dsun.net.httpserver.maxRspTime=30");
-  }
-
-  @Test
-  void allowsNativeAccessWhereTheJvmAsksForIt() {
-    assertThat(JvmOptions.of(PLAN, plain(21))).doesNotContain("--enable-native-access=ALL-UNNAMED");
-    assertThat(JvmOptions.of(PLAN, plain(22))).contains("--enable-native-access=ALL-UNNAMED");
-    assertThat(JvmOptions.of(PLAN, plain(25)))
-        .contains("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
-  }
-
-  @Test
-  void keepsTheMarginOfG1SmallInEveryRelease() {
-    assertThat(JvmOptions.of(PLAN, plain(23))).contains("-XX:G1ConfidencePercent=1");
-    assertThat(JvmOptions.of(PLAN, plain(24))).contains("-XX:G1ConfidencePercent=99");
+            "-Dsun.net.httpserver.maxRspTime=30",
+            "--enable-native-access=ALL-UNNAMED",
+            "--sun-misc-unsafe-memory-access=allow");
   }
 }
