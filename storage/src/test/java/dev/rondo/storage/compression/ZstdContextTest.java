@@ -4,25 +4,35 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.util.ZstdVersion;
-import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.constantpool.PoolEntry;
+import java.lang.classfile.constantpool.StringEntry;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.jar.JarEntry;
-import java.util.jar.JarFile;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ZstdContextTest {
   /**
-   * zstd-jni 1.5.7-29 and 1.6.0-1 have classes for Java 22 that look zstd's functions up by name in
-   * all loaded libraries. RocksDB exports those names too, so some processes mix the two copies and
-   * crash. That depends on chance and on the JVM, so this test checks for the cause.
+   * zstd-jni looks zstd's functions up by name in all loaded libraries, and RocksDB exports its own
+   * copy of zstd. Releases 1.5.7-29 and 1.6.0-1 used the same names, so some processes mixed the
+   * two copies and crashed. That depends on chance, so this test checks for the cause.
    */
   @Test
-  void everyJavaCallsZstdThroughJni() throws Exception {
-    File file = new File(Zstd.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    try (JarFile jar = new JarFile(file)) {
-      assertThat(jar.stream().map(JarEntry::getName))
-          .noneMatch(name -> name.matches("META-INF/versions/.*/Zstd.*"));
+  void zstdLooksUpNoNameThatRocksDbExports() throws IOException {
+    try (InputStream binding = Zstd.class.getResourceAsStream("ZstdBinding.class")) {
+      List<String> constants = new ArrayList<>();
+      for (PoolEntry entry : ClassFile.of().parse(binding.readAllBytes()).constantPool()) {
+        if (entry instanceof StringEntry string) {
+          constants.add(string.stringValue());
+        }
+      }
+      assertThat(constants)
+          .contains("zstd_java_compressBound")
+          .noneMatch(name -> name.matches("(ZSTD|ZDICT)_\\w+"));
     }
   }
 
