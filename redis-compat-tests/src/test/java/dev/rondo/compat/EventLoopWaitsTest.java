@@ -100,10 +100,11 @@ class EventLoopWaitsTest {
 
   private List<String> member(int port, int seedPort) {
     String options =
-        "--port %d --bind 127.0.0.1 --seeds localhost:%d --cluster-replicas 1 --tls-cluster yes"
-            + " --tls-cert-file %3$s/node.crt --tls-key-file %3$s/node.key"
-            + " --tls-ca-cert-file %3$s/ca.crt";
-    return List.of(options.formatted(port, seedPort, directory).split(" "));
+        ("--port %d --bind 127.0.0.1 --seeds localhost:%d --cluster-replicas 1 --tls-cluster yes"
+                + " --tls-cert-file %3$s/node.crt --tls-key-file %3$s/node.key"
+                + " --tls-ca-cert-file %3$s/ca.crt")
+            .formatted(port, seedPort, directory);
+    return List.of(options.split(" "));
   }
 
   private static void changeRing(RondoProcess node, String command) {

@@ -125,6 +125,7 @@ class LettuceCollectionsCompatTest extends LettuceTestCase {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // applications still send the older range commands
   void rangesAndCombinations() {
     redis().zadd("{t}y", 1.0, "a", 2.0, "b");
     redis().zadd("{t}z", 10.0, "b", 30.0, "c");

@@ -50,7 +50,7 @@ class LettuceCompatTest extends LettuceTestCase {
         .containsExactly(
             KeyValue.just("{t}a", "1"), KeyValue.empty("{t}none"), KeyValue.just("{t}b", "2"));
     assertThat(redis().msetnx(Map.of("{t}b", "x", "{t}c", "x"))).isFalse();
-    assertThat(redis().lcs(LcsArgs.Builder.keys("{t}a", "{t}b").justLen()).getLen()).isZero();
+    assertThat(redis().lcs("{t}a", "{t}b", new LcsArgs().justLen()).getLen()).isZero();
   }
 
   @Test

@@ -90,45 +90,43 @@ class NettyCodecOracleTest {
 
   /** Writes a reply and returns what it means: text, a long, a list, or one of the two nils. */
   private Object writeAnyReply(ReplyWriter writer, int depth) {
-    switch (random.nextInt(depth > 0 ? 12 : 8)) {
+    return switch (random.nextInt(depth > 0 ? 12 : 8)) {
       case 0 -> {
         writer.ok();
-        return "OK";
+        yield "OK";
       }
       case 1 -> {
         writer.error("ERR line\r\nend");
-        return "ERR line  end";
+        yield "ERR line  end";
       }
       case 2 -> {
         long value = random.nextLong() >> random.nextInt(64);
         writer.integer(value);
-        return value;
+        yield value;
       }
       case 3 -> {
         writer.nil();
-        return NIL;
+        yield NIL;
       }
       case 4 -> {
         writer.nilArray();
-        return NIL_ARRAY;
+        yield NIL_ARRAY;
       }
       case 5 -> {
         writer.bool(true);
-        return 1L;
+        yield 1L;
       }
       case 6 -> {
         writer.verbatim("txt", "caf\u00e9");
-        return "caf\303\251";
+        yield "caf\303\251";
       }
       case 7 -> {
         byte[] payload = anyPayload();
         writer.bulk(payload);
-        return new String(payload, ISO_8859_1);
+        yield new String(payload, ISO_8859_1);
       }
-      default -> {
-        return writeAnyAggregate(writer, depth - 1);
-      }
-    }
+      default -> writeAnyAggregate(writer, depth - 1);
+    };
   }
 
   private List<Object> writeAnyAggregate(ReplyWriter writer, int depth) {
@@ -150,6 +148,7 @@ class NettyCodecOracleTest {
     return written;
   }
 
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   private static Object model(RedisMessage message) {
     if (message == FullBulkStringRedisMessage.NULL_INSTANCE) {
       return NIL;

@@ -263,6 +263,7 @@ class ReplyBufferTest {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     public void end(byte[] array) {
       assertThat(arrays.removeIf(each -> each == array)).isTrue();
     }

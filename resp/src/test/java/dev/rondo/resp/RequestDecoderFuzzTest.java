@@ -38,7 +38,7 @@ class RequestDecoderFuzzTest {
     }
   }
 
-  private enum Source {
+  enum Source {
     NOISE {
       @Override
       byte[] bytes(Random random) {

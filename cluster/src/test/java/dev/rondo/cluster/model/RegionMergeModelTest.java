@@ -45,7 +45,7 @@ final class RegionMergeModelTest {
   }
 
   /** Which notes the writes keep. In an upgrade, only the login has those of format 10. */
-  private enum Form {
+  enum Form {
     HISTORY,
     FORMAT_10,
     UPGRADE

@@ -144,27 +144,27 @@ final class CheckedSessions implements AutoCloseable {
       int session = step / STEPS_PER_SESSION;
       String anonymous = prefix + "anonymous:" + session;
       String user = prefix + "user:" + session;
-      switch (step % STEPS_PER_SESSION) {
+      return switch (step % STEPS_PER_SESSION) {
         case 0 -> {
           model.put(anonymous, "s" + session);
-          return new Step(
+          yield new Step(
               anonymous,
               List.of(
                   List.of("SET", anonymous, "s" + session, "PXAT", Long.toString(EXPIRY_MILLIS))));
         }
         case 1 -> {
           model.put(user, model.remove(anonymous));
-          return new Step(user, List.of(List.of("RENAME", anonymous, user)));
+          yield new Step(user, List.of(List.of("RENAME", anonymous, user)));
         }
         case 4 -> {
           String loggedOut = prefix + "user:" + session / 2;
           model.remove(loggedOut);
-          return new Step(loggedOut, List.of(List.of("DEL", loggedOut)));
+          yield new Step(loggedOut, List.of(List.of("DEL", loggedOut)));
         }
         default -> {
           add(model, prefix + "payer", -step);
           add(model, prefix + "payee", step);
-          return new Step(
+          yield new Step(
               prefix + "payee",
               List.of(
                   List.of("MULTI"),
@@ -172,7 +172,7 @@ final class CheckedSessions implements AutoCloseable {
                   List.of("INCRBY", prefix + "payee", Integer.toString(step)),
                   List.of("EXEC")));
         }
-      }
+      };
     }
 
     void assertState(RawClient connection, int leastSteps, int mostSteps) {

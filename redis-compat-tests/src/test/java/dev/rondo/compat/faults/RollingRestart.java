@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.awaitility.Awaitility;
 
@@ -94,7 +95,7 @@ final class RollingRestart {
           FailoverCluster.program(
               "php", List.of(PHP.toString(), "src/test/php/sessions.php"), ROUND, proxy));
     }
-    return applications;
+    return Collections.unmodifiableList(applications);
   }
 
   private static boolean isProxyUp() {

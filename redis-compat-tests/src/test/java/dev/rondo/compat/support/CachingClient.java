@@ -100,6 +100,7 @@ public interface CachingClient extends AutoCloseable {
   }
 
   /** See {@link #lettuce}. */
+  @SuppressWarnings("deprecation") // applications still use this cache of Lettuce
   final class OfLettuce implements CachingClient {
     private final InetSocketAddress address;
     private final io.lettuce.core.RedisClient client;
@@ -140,6 +141,7 @@ public interface CachingClient extends AutoCloseable {
    * it. So a key is marked while it is read, and its value is stored only if the mark is still
    * there.
    */
+  @SuppressWarnings("deprecation") // as in OfLettuce
   final class MarkingCache implements CacheAccessor<String, String> {
 
     private final Map<String, Optional<String>> values = new ConcurrentHashMap<>();

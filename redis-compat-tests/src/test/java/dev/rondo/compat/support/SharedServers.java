@@ -21,7 +21,7 @@ public final class SharedServers implements AutoCloseable {
   static SharedServers of(ExtensionContext context) {
     return context
         .getStore(StoreScope.LAUNCHER_SESSION, Namespace.create(SharedServers.class))
-        .getOrComputeIfAbsent(SharedServers.class, _ -> new SharedServers(), SharedServers.class);
+        .computeIfAbsent(SharedServers.class, _ -> new SharedServers(), SharedServers.class);
   }
 
   /** The server of a kind. Only this object closes it. */

@@ -210,6 +210,7 @@ final class UserEditor {
   }
 
   /** Validates the command or category that a rule names. */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   private void checkSubject(String subject, boolean allowed, String whole) throws RuleException {
     String lower = subject.toLowerCase(Locale.ROOT);
     if (lower.startsWith("@")) {

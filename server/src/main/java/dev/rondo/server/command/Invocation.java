@@ -103,6 +103,7 @@ public final class Invocation {
   }
 
   /** Whether the reply may be deferred. False inside EXEC, which needs all replies when it ends. */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   public boolean mayWait() {
     return keyspace == context.keyspace();
   }

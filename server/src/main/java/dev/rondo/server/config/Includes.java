@@ -8,6 +8,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.regex.PatternSyntaxException;
@@ -126,7 +127,7 @@ final class Includes {
       }
     }
     matches.sort(null);
-    return matches;
+    return Collections.unmodifiableList(matches);
   }
 
   private static boolean hasWildcard(String pattern) {

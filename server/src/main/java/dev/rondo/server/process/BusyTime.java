@@ -37,7 +37,7 @@ public final class BusyTime implements LongSupplier {
   /** Waits for a task of an executor with one thread, and returns the time of that thread. */
   public static BusyTime of(Executor thread) {
     return CompletableFuture.supplyAsync(
-            () -> new BusyTime(Thread.currentThread().getId(), ownStatistics()), thread)
+            () -> new BusyTime(Thread.currentThread().threadId(), ownStatistics()), thread)
         .join();
   }
 

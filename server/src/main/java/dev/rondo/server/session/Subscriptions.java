@@ -195,6 +195,7 @@ public final class Subscriptions {
   }
 
   /** Sends a message of these parts, after its type, and returns the number of receivers. */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   private static int send(
       Set<Session> to,
       Predicate<Session> isReceiver,

@@ -32,7 +32,7 @@ public final class ForcedPaths {
       recording.dump(events);
       return RecordingFile.readAllEvents(events).stream()
           .filter(event -> event.getEventType().getName().equals(EVENT))
-          .filter(event -> event.getThread().getJavaThreadId() == Thread.currentThread().getId())
+          .filter(event -> event.getThread().getJavaThreadId() == Thread.currentThread().threadId())
           .sorted(Comparator.comparing(RecordedEvent::getStartTime))
           .map(event -> Path.of(event.getString("path")).toAbsolutePath())
           .toList();

@@ -64,11 +64,12 @@ class EventLoopsTest {
 
   private void startCluster() throws IOException {
     nodes.addAll(List.of(new LocalNode(directory), new LocalNode(directory)));
-    String options =
-        "--io-threads %d --io-threads-busy-percent 0 --cluster-replicas 2"
-            + " --cluster-request-timeout 20000 --seeds %s";
     for (LocalNode node : nodes) {
-      node.start(options.formatted(LOOPS, nodes.getFirst().address()).split(" "));
+      String options =
+          ("--io-threads %d --io-threads-busy-percent 0 --cluster-replicas 2"
+                  + " --cluster-request-timeout 20000 --seeds %s")
+              .formatted(LOOPS, nodes.getFirst().address());
+      node.start(options.split(" "));
       LocalNode.await().until(() -> node.send("SET k v").startsWith("+OK"));
     }
   }

@@ -14,7 +14,7 @@ final class BusyTimeTest {
   @TempDir Path directory;
 
   private BusyTime ofThisThread() {
-    return new BusyTime(Thread.currentThread().getId(), directory.resolve("schedstat"));
+    return new BusyTime(Thread.currentThread().threadId(), directory.resolve("schedstat"));
   }
 
   @Test

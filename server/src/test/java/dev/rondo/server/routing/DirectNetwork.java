@@ -84,20 +84,22 @@ public final class DirectNetwork {
       forwarded.add(new Forwarded(id, to));
       forwardedBytes.addAndGet(command.length);
       Fault fault = ring.dead.contains(to) ? Fault.UNAVAILABLE : faults.poll();
-      if (fault == Fault.UNAVAILABLE) {
-        done.failure(new ClusterException(ClusterException.Kind.UNAVAILABLE, "unsent"));
-      } else if (fault == Fault.OVERLOADED) {
-        done.failure(new ClusterException(ClusterException.Kind.OVERLOADED, "too much waits"));
-      } else if (fault == Fault.DELAYED) {
-        delayed = () -> nodes.apply(to).service().run(command, 2000, 1000, Fence.NONE, unheard());
-        done.failure(new ClusterException(ClusterException.Kind.TIMEOUT, "no answer"));
-      } else if (fault == Fault.LOST) {
-        done.failure(new ClusterException(ClusterException.Kind.TIMEOUT, "no answer"));
-      } else {
-        nodes
-            .apply(to)
-            .service()
-            .run(command, 2000, 0, Fence.NONE, fault == Fault.ANSWER_LOST ? losing(done) : done);
+      switch (fault) {
+        case UNAVAILABLE ->
+            done.failure(new ClusterException(ClusterException.Kind.UNAVAILABLE, "unsent"));
+        case OVERLOADED ->
+            done.failure(new ClusterException(ClusterException.Kind.OVERLOADED, "too much waits"));
+        case DELAYED -> {
+          delayed = () -> nodes.apply(to).service().run(command, 2000, 1000, Fence.NONE, unheard());
+          done.failure(new ClusterException(ClusterException.Kind.TIMEOUT, "no answer"));
+        }
+        case LOST -> done.failure(new ClusterException(ClusterException.Kind.TIMEOUT, "no answer"));
+        case null, default ->
+            nodes
+                .apply(to)
+                .service()
+                .run(
+                    command, 2000, 0, Fence.NONE, fault == Fault.ANSWER_LOST ? losing(done) : done);
       }
     }
 

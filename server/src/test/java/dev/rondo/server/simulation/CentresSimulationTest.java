@@ -68,6 +68,7 @@ final class CentresSimulationTest {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   private static List<Operation> at(SimCluster cluster, Level level) {
     return cluster.history.operations().stream()
         .filter(operation -> operation.command.level() == level)

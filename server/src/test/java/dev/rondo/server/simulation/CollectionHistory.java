@@ -90,7 +90,7 @@ final class CollectionHistory {
     List<Event> effective = new ArrayList<>();
     RowVersion version = copy.version();
     for (Event event :
-        seen.stream().sorted(Comparator.comparing(each -> -each.dot().counter())).toList()) {
+        seen.stream().sorted(Comparator.comparingLong(each -> -each.dot().counter())).toList()) {
       if (!event.isLeased()) {
         effective.add(event);
       } else if (version.changes().counterOf(event.dot().actor()) == event.dot().counter()) {

@@ -368,7 +368,7 @@ final class MergeLawsSimulationTest {
           IntStream.range(0, map.size())
               .forEach(
                   i -> action.accept(name + HexFormat.of().formatHex(map.key(i)), map.element(i)));
-      case SingleElement _, UnloadedElements _ -> action.accept(name, (SingleElement) elements);
+      default -> action.accept(name, (SingleElement) elements);
     }
   }
 

@@ -208,7 +208,8 @@ final class RegionalHistory {
         Entry before = regions.get(region).row(key);
         note(region, "fails over", Kind.WRITE_BACK, before, regions.get(region).failOver(key));
       } else if (!writes.isEmpty()) {
-        deliver(Math.max(random.nextInt(writes.size()), random.nextInt(writes.size())), region);
+        int first = random.nextInt(writes.size());
+        deliver(Math.max(first, random.nextInt(writes.size())), region);
       }
       if (expires && random.nextBoolean()) {
         story.append("\n  %d: swept in %d".formatted(clock.millis() % 100_000, region));

@@ -24,7 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 final class SlowBatchSimulationTest {
   private static final int MEMBERS = 8;
-  private static final String TRANSFER = "MULTI; INCR %1$s; INCR %1$s; EXEC";
 
   private static List<CompletableFuture<Answer>> pipeline(
       CommitScene s, SimMember at, List<String> lines) {
@@ -41,7 +40,11 @@ final class SlowBatchSimulationTest {
         values.add(Integer.valueOf(SimCommand.text(row.stringValue())));
       }
     });
-    var answers = pipeline(s, at, Collections.nCopies(MEMBERS, TRANSFER.formatted(key)));
+    var answers =
+        pipeline(
+            s,
+            at,
+            Collections.nCopies(MEMBERS, "MULTI; INCR %1$s; INCR %1$s; EXEC".formatted(key)));
     for (int i = 0; i < MEMBERS; i++) {
       assertThat(s.await(answers.get(i)).text()).isEqualTo((2 * i + 1) + ", " + (2 * i + 2));
     }

@@ -63,7 +63,7 @@ final class StripeLock extends AbstractQueuedSynchronizer {
 
   @Override
   protected boolean tryAcquire(int one) {
-    long thread = Thread.currentThread().getId();
+    long thread = Thread.currentThread().threadId();
     if (owner != thread && !compareAndSetState(0, 1)) {
       return false;
     }
@@ -74,7 +74,7 @@ final class StripeLock extends AbstractQueuedSynchronizer {
 
   @Override
   protected boolean tryRelease(int one) {
-    if (owner != Thread.currentThread().getId()) {
+    if (owner != Thread.currentThread().threadId()) {
       throw new IllegalMonitorStateException();
     }
     if (--holds > 0) {

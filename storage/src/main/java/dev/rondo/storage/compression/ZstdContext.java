@@ -95,6 +95,7 @@ final class ZstdContext {
   }
 
   /** The frame of a cursor's remaining bytes; the cursor does not move. */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   byte[] compress(ZstdDictCompress dictionary, ByteCursor from) {
     if (ofCompressor != dictionary) {
       // the header of a compressed body has the length and the dictionary
@@ -110,6 +111,7 @@ final class ZstdContext {
   }
 
   /** Fills the start of an array; false unless the frame is valid and has exactly that length. */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   boolean decompress(ZstdDictDecompress dictionary, ByteCursor from, byte[] into, int length) {
     if (ofDecompressor != dictionary) {
       decompressor.setMagicless(true).loadDict(dictionary);

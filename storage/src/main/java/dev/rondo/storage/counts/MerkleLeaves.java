@@ -111,6 +111,7 @@ public final class MerkleLeaves {
       }
     }
 
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     private void add(Key physical, Share more, Share less) {
       if (counted == NO_SUMS) {
         counted = NO_SUMS.clone();
@@ -165,6 +166,7 @@ public final class MerkleLeaves {
   }
 
   @GuardedBy("this")
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   private void addLater() {
     for (int i = 0; i < laterCount; i++) {
       int slot = laterLeaves[i] / SlotLeaves.COUNT;
@@ -191,6 +193,7 @@ public final class MerkleLeaves {
   }
 
   /** The leaves of a slot; null when they are unknown. */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   public synchronized @Nullable SlotLeaves known(int slot) {
     addLater();
     long[] known = sums[slot];

@@ -369,6 +369,7 @@ public final class ArrayElements extends MapElements {
     return changes;
   }
 
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   private static int compareKeys(byte[] one, byte[] other) {
     return one == other ? 0 : Arrays.compareUnsigned(one, other);
   }

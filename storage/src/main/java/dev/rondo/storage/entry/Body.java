@@ -130,6 +130,7 @@ public record Body(
    * This body after a change that has not read it: a touch, or one of {@link HeadFields}. Null for
    * other changes.
    */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   public @Nullable Body keptBy(Elements before, Elements after) {
     if (after == before) {
       return this;

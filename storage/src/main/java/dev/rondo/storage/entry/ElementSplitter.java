@@ -1,6 +1,7 @@
 package dev.rondo.storage.entry;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -57,6 +58,6 @@ public final class ElementSplitter {
       items.add(Map.entry(position, element.value(i)));
       position = ListPositions.after(position);
     }
-    return items;
+    return Collections.unmodifiableList(items);
   }
 }

@@ -134,6 +134,7 @@ public record Entry(
   }
 
   /** Whether the key was deleted. */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   public boolean isTombstone() {
     return elements == Elements.NONE;
   }
@@ -322,6 +323,7 @@ public record Entry(
    * @param minElements the size from which on a collection is large: {@link
    *     TreeElements#MIN_ELEMENTS}
    */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   public Entry fitting(int minElements) {
     Elements fitting = TreeElements.fitting(type, elements, minElements);
     return fitting == elements ? this : with(fitting);

@@ -55,6 +55,7 @@ public record EntryDelta(
             changed);
   }
 
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   private static @Nullable SortedMap<byte[], SingleElement> changed(
       Elements before, Elements after) {
     if (before == after) {

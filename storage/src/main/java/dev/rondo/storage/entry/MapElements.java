@@ -250,6 +250,7 @@ public abstract sealed class MapElements implements Elements
    * The elements that one write changes, as it leaves them, in ascending order. Neighbours with the
    * same value share their object: the members of a set have none.
    */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   static List<Map.Entry<byte[], SingleElement>> edited(ElementEdits edits, Dot dot) {
     List<Map.Entry<byte[], SingleElement>> edited = new ArrayList<>(edits.size());
     SingleElement last = SingleElement.NOTHING;

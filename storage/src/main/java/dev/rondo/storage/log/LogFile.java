@@ -32,7 +32,7 @@ public interface LogFile extends AutoCloseable {
     RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw");
     file.setLength(0);
     return new LogFile() {
-      /** Limits each write, because the JDK allocates a native buffer as large as the data. */
+      // Limits each write, because the JDK allocates a native buffer as large as the data.
       private static final int SLICE_BYTES = 64 << 10;
 
       @Override

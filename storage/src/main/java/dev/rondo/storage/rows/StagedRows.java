@@ -108,6 +108,7 @@ final class StagedRows implements StoreTransaction.Rows {
     return outcome.result();
   }
 
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   private @Nullable RowChange change(Key physical, StoredRow before, Mutation.Outcome<?> outcome) {
     Entry entry = outcome.entry();
     if (entry != null

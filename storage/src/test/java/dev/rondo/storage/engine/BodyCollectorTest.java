@@ -365,6 +365,10 @@ class BodyCollectorTest {
 
   @Test
   void beginsByItselfWhenMostIsGarbage() {
+    overwriteAndAwaitCollection();
+  }
+
+  private void overwriteAndAwaitCollection() {
     for (int i = 0; i < 5000; i++) {
       store.set("hot", DATA.repeat(7));
       store.commit();
@@ -394,7 +398,7 @@ class BodyCollectorTest {
       store.commit();
     }
 
-    beginsByItselfWhenMostIsGarbage();
+    overwriteAndAwaitCollection();
   }
 
   @Test

@@ -42,6 +42,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -339,7 +340,7 @@ public final class TestStore implements AutoCloseable {
           new String(hash.key(i), StandardCharsets.UTF_8),
           new String(HashFields.value(hash.value(i)), StandardCharsets.UTF_8));
     }
-    return fields;
+    return Collections.unmodifiableMap(fields);
   }
 
   static Mutation<Boolean> purging() {

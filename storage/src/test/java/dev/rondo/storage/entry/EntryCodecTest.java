@@ -43,7 +43,7 @@ class EntryCodecTest {
     return MapElements.of(edits, dot);
   }
 
-  private record Golden(String name, StoredRow row, String hex) {
+  record Golden(String name, StoredRow row, String hex) {
     @Override
     public String toString() {
       return name;

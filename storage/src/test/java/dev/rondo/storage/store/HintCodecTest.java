@@ -20,7 +20,7 @@ class HintCodecTest {
   private static final byte[] ROW_KEY = HintCodec.encodeKey(0xfe00_0000_0000_000aL, 0x0102);
 
   @SuppressWarnings("ArrayRecordComponent") // compared by its elements
-  private record Golden(String name, Key key, byte @Nullable [] row, String hex) {
+  record Golden(String name, Key key, byte @Nullable [] row, String hex) {
     @Override
     public String toString() {
       return name;

@@ -67,6 +67,7 @@ final class OfferedClone implements CloneOffer.RangeReading {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   public void read(List<ElementRange> asked, Completion<List<ElementRange>> done) {
     ByteBuffer question = ByteBuffer.wrap(ElementRange.encode(asked));
     CompletableFuture<List<ElementRange>> own = new CompletableFuture<>();

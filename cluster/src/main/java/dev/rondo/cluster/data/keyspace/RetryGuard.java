@@ -128,6 +128,7 @@ public record RetryGuard(long since, boolean isLater, boolean isBatch, LongSuppl
         || Math.abs(after.expireAtMillis() - before.expireAtMillis()) <= now.millisSince(since);
   }
 
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   private static boolean haveEqualContents(Entry before, Entry after) {
     if (before.elements() == after.elements()) {
       return true;

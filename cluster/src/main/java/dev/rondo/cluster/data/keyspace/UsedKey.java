@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a transaction has seen of a key, and what it does to it.
  *
- * @param version the {@linkplain VectorClock#changes changes} of the row that it read
+ * @param version the {@linkplain dev.rondo.storage.version.RowVersion#changes changes} of the row
+ *     that it read
  * @param validUntilMillis the last millisecond before something expires that the transaction relies
  *     on; {@link Entry#NO_EXPIRY} for never
  * @param effects the changes, in order; empty if the transaction only reads the key

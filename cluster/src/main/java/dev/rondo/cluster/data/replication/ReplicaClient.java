@@ -452,10 +452,8 @@ public final class ReplicaClient {
             result.accept(ReplicaAck.of(failure));
           }
 
-          /**
-           * Retries while the replica counts as live, because a slot has too few replicas to spare
-           * one.
-           */
+          // Retries while the replica counts as live, because a slot has too few replicas to spare
+          // one.
           @Override
           public boolean retriesUntilDeadline() {
             return state.isLive(to.node());

@@ -92,7 +92,7 @@ public final class CommitGates implements Iterations {
   @Override
   public void execute(Runnable task) {
     try {
-      loops[(int) (Thread.currentThread().getId() % loops.length)].execute(task);
+      loops[(int) (Thread.currentThread().threadId() % loops.length)].execute(task);
     } catch (RejectedExecutionException _) {
       LOG.debug("the event loops have ended before a write was sent");
     }

@@ -44,7 +44,7 @@ final class Peer {
         return link;
       }
     }
-    return data.get((int) (Thread.currentThread().getId() % data.size()));
+    return data.get((int) (Thread.currentThread().threadId() % data.size()));
   }
 
   List<Link> dataLinks() {

@@ -41,9 +41,7 @@ final class ReceiveBuffers extends DefaultMaxMessagesRecvByteBufAllocator {
         return BYTES;
       }
 
-      /**
-       * Returns the shared buffer, unless a handshake or TLS still keeps it to wait for more bytes.
-       */
+      // Returns the shared buffer, unless a handshake or TLS still keeps it to wait for more bytes.
       @Override
       public ByteBuf allocate(ByteBufAllocator allocator) {
         ByteBuf shared = OF_LOOP.get();

@@ -32,6 +32,7 @@ public abstract class LeasedState implements ClusterState {
    * preferred replica.
    */
   @Override
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   public final @Nullable NodeId writeCoordinator(int slot, Level level) {
     ClusterState scope = scopeOf(level);
     if (scope != this) {
@@ -48,6 +49,7 @@ public abstract class LeasedState implements ClusterState {
    * lease itself.
    */
   @Override
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   public final @Nullable NodeId readCoordinator(int slot, Level level) {
     ClusterState scope = scopeOf(level);
     if (scope != this) {

@@ -74,7 +74,7 @@ public final class RelayService {
         timers.deadlineIn(relay.timeoutMillis()),
         relay::withId,
         new Requests.Outcome() {
-          /** The reply to a part may meet a failure, which has answered all parts. */
+          // The reply to a part may meet a failure, which has answered all parts.
           @GuardedBy("this")
           private boolean hasFailed;
 

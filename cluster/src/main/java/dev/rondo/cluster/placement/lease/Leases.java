@@ -507,10 +507,8 @@ public final class Leases implements SlotLeases {
             }
           }
 
-          /**
-           * Keeps to short renewals after a timeout. The link is probably congested, and full
-           * requests would keep it so.
-           */
+          // Keeps to short renewals after a timeout. The link is probably congested, and full
+          // requests would keep it so.
           @Override
           public void failed(Requests.Failure failure) {
             series.setKnown(failure == Requests.Failure.LATE && state.has(Feature.LEASE_RENEWALS));

@@ -33,6 +33,7 @@ final class WantedSlots {
   }
 
   /** Returns all wanted slots, in a new set that the caller may change. */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   BitSet all() {
     BitSet slots = new BitSet(Slots.COUNT);
     if (isStopping || !state.isReady()) {

@@ -34,7 +34,7 @@ public final class FairShare {
     }
     byClaim.sort(
         Comparator.<Integer, Boolean>comparing(i -> owned[i] <= shares[i])
-            .thenComparing(i -> shares[i] - exact[i])
+            .thenComparingDouble(i -> shares[i] - exact[i])
             .thenComparing(i -> nodes.get(i).id()));
     for (int i = 0; i < rest; i++) {
       shares[byClaim.get(i)]++;

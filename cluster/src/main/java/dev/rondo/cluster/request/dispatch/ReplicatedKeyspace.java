@@ -336,7 +336,7 @@ public final class ReplicatedKeyspace implements Keyspace {
 
   private static List<Key> distinct(Iterable<Key> keys) {
     if (keys instanceof Set<Key> set) {
-      return List.copyOf(set);
+      return new ArrayList<>(set);
     }
     int expected = keys instanceof Collection<Key> all ? all.size() : 0;
     Set<Key> seen = new HashSet<>(2 * expected);

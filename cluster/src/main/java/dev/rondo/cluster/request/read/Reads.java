@@ -126,6 +126,7 @@ public final class Reads {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   public void read(Request request, Completion<@Nullable Entry> done) {
     extraReads.earn();
     new Read(request, leases != SlotLeases.NONE, unlessDisputed(done)).attempt();

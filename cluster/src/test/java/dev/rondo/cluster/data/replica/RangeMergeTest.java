@@ -134,7 +134,7 @@ class RangeMergeTest {
               done.success(versions.get(20).fitting(TreeElements.MIN_ELEMENTS));
             }
 
-            /** Is asked once in a round, after the snapshot of the node's own copy. */
+            // Is asked once in a round, after the snapshot of the node's own copy.
             @Override
             public boolean isNew() {
               EntryDelta late =

@@ -93,7 +93,8 @@ public final class PurgeCeiling {
   private static long cpuNanosOfStore() {
     return Thread.getAllStackTraces().keySet().stream()
         .filter(thread -> thread.getName().matches("rondo-commit|rondo-store-(?!timer).*"))
-        .mapToLong(thread -> ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId()))
+        .mapToLong(
+            thread -> ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.threadId()))
         .sum();
   }
 }

@@ -22,6 +22,7 @@ import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.command.table.HelpReply;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -195,7 +196,7 @@ public final class LatencyCommands {
     List<String> names = new ArrayList<>();
     names.add(row.name());
     row.subcommands().values().forEach(subcommand -> names.add(subcommand.name()));
-    return names;
+    return Collections.unmodifiableList(names);
   }
 
   private static void write(String command, LatencyDistribution latency, ReplyWriter out) {

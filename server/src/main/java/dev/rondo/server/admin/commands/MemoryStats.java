@@ -99,14 +99,11 @@ record MemoryStats(Map<String, Object> stats) {
     out.map(stats.size());
     stats.forEach((name, value) -> {
       out.bulk(name.toString());
-      if (value instanceof Long integer) {
-        out.integer(integer);
-      } else if (value instanceof Double real) {
-        out.real(real);
-      } else if (value instanceof Map<?, ?> nested) {
-        write(nested, out);
-      } else {
-        throw new IllegalStateException(name + " is not a statistic: " + value);
+      switch (value) {
+        case Long integer -> out.integer(integer);
+        case Double real -> out.real(real);
+        case Map<?, ?> nested -> write(nested, out);
+        default -> throw new IllegalStateException(name + " is not a statistic: " + value);
       }
     });
   }

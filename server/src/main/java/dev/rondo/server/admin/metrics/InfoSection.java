@@ -1,5 +1,7 @@
 package dev.rondo.server.admin.metrics;
 
+import com.google.errorprone.annotations.FormatMethod;
+import com.google.errorprone.annotations.FormatString;
 import java.util.Locale;
 
 /** The lines of one section of INFO. */
@@ -22,7 +24,8 @@ final class InfoSection {
     return this;
   }
 
-  InfoSection add(String field, String format, Object... values) {
+  @FormatMethod
+  InfoSection add(String field, @FormatString String format, Object... values) {
     return addText(field, String.format(Locale.ROOT, format, values));
   }
 

@@ -22,7 +22,7 @@ final class LatencyHistogram {
   private final AtomicReferenceArray<AtomicLongArray> stripes = new AtomicReferenceArray<>(STRIPES);
 
   void record(long nanos) {
-    AtomicLongArray cells = stripe((int) Thread.currentThread().getId() & (STRIPES - 1));
+    AtomicLongArray cells = stripe((int) Thread.currentThread().threadId() & (STRIPES - 1));
     cells.getAndAdd(SUM, nanos);
     cells.getAndIncrement(FIRST_BUCKET + LatencyDistribution.bucketOf(nanos));
   }

@@ -46,7 +46,7 @@ public final class MemberClusterView implements ClusterView {
   private static final Comparator<Layout.Node> BY_PLACE =
       Comparator.comparing(Layout.Node::dataCentre)
           .thenComparing(Layout.Node::rack)
-          .thenComparing(node -> node.label().length())
+          .thenComparingInt(node -> node.label().length())
           .thenComparing(Layout.Node::label);
 
   /** Each step of a change of the ring changes one of these figures. */

@@ -181,19 +181,17 @@ public final class Bitfield {
 
   private static @Nullable Long run(Operation operation, long old, byte[] bits) {
     BitfieldType type = operation.type();
-    switch (operation) {
+    return switch (operation) {
       case Set set -> {
         Long fitted = type.fit(set.value(), 0, set.overflow());
-        return writeIfPresent(set, fitted, bits) ? old : null;
+        yield writeIfPresent(set, fitted, bits) ? old : null;
       }
       case IncrBy incrBy -> {
         Long sum = type.fit(old, incrBy.increment(), incrBy.overflow());
-        return writeIfPresent(incrBy, sum, bits) ? sum : null;
+        yield writeIfPresent(incrBy, sum, bits) ? sum : null;
       }
-      case Get _ -> {
-        return old;
-      }
-    }
+      case Get _ -> old;
+    };
   }
 
   private static boolean writeIfPresent(Operation operation, @Nullable Long number, byte[] bits) {

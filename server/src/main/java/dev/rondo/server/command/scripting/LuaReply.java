@@ -76,6 +76,7 @@ final class LuaReply {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   private void table(Table table) {
     if (table.get("err") instanceof Str error) {
       error(error.bytes(), table.get(LuaState.COUNTED) != LuaData.TRUE);

@@ -3,6 +3,7 @@ package dev.rondo.server.command.sets;
 import dev.rondo.storage.entry.MapElements;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -44,7 +45,7 @@ final class SetAlgebra {
         common.add(member);
       }
     }
-    return common;
+    return Collections.unmodifiableList(common);
   }
 
   /** What is in any of the sets. */
@@ -74,6 +75,6 @@ final class SetAlgebra {
         left.add(member);
       }
     }
-    return left;
+    return Collections.unmodifiableList(left);
   }
 }

@@ -23,7 +23,7 @@ record ReadWaiting(boolean ofGroup) implements Waiting {
   public boolean waits(byte[][] arguments) {
     try {
       return ReadOptions.parse(arguments, ofGroup).waits();
-    } catch (CommandException | InvalidValueException _) {
+    } catch (CommandException | InvalidValueException malformed) {
       return false;
     }
   }

@@ -141,6 +141,7 @@ public final class Command {
   }
 
   /** An argument as a key. */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   public Key key(int database, int position) {
     Key known = firstKey;
     return known != null && known.bytes() == arguments[position]

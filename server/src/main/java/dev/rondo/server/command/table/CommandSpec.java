@@ -11,6 +11,7 @@ import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -429,7 +430,7 @@ public final class CommandSpec {
         positions.addAll(spec.positions(args));
       }
     }
-    return positions;
+    return Collections.unmodifiableList(positions);
   }
 
   /** The position of the key if each call has exactly one, and always there; otherwise 0. */

@@ -30,6 +30,7 @@ public final class WaitingMemory implements HeapUse {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     public boolean equals(Object other) {
       return other instanceof Identity identity && identity.array == array;
     }

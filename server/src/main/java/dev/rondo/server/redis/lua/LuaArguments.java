@@ -28,6 +28,7 @@ public record LuaArguments(String function, List<LuaData> values, CopyBudget bud
   }
 
   /** Whether an argument is present and not nil. */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   public boolean has(int i) {
     return at(i) != LuaData.NIL;
   }

@@ -3,6 +3,7 @@ package dev.rondo.server.redis.lua;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -124,6 +125,7 @@ public sealed interface LuaData {
     }
 
     /** Whether its fields are 1, 2, ... in this order, and none is nil. */
+    @SuppressWarnings("ReferenceEquality") // identity is meant
     boolean isList() {
       for (int i = 0; i < fields.size(); i++) {
         Field field = fields.get(i);
@@ -149,7 +151,7 @@ public sealed interface LuaData {
       for (int i = 1; byIndex.containsKey(i); i++) {
         list.add(byIndex.get(i));
       }
-      return list;
+      return Collections.unmodifiableList(list);
     }
   }
 
@@ -176,6 +178,7 @@ public sealed interface LuaData {
   }
 
   /** A table with these values at 1, 2, ...; what is nil is left out. */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   static Table listOf(List<? extends LuaData> values) {
     List<Field> fields = new ArrayList<>(values.size());
     for (int i = 0; i < values.size(); i++) {

@@ -49,6 +49,7 @@ public final class LuaLibrary {
     return prelude;
   }
 
+  @SuppressWarnings("restricted") // the launcher enables native access
   private static void link() throws IOException, ReflectiveOperationException {
     String cpu = System.getProperty("os.arch");
     String name =

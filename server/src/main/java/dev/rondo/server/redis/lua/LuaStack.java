@@ -200,6 +200,7 @@ final class LuaStack {
   }
 
   /** Pushes a value without checking for room, which an empty stack always has. */
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   void pushIntoRoom(LuaData value) {
     switch (value) {
       case Bool(boolean isTrue) -> natives.lua_pushboolean(thread, isTrue ? 1 : 0);

@@ -303,6 +303,7 @@ public final class LuaState implements AutoCloseable {
         "ERR " + new String(stack.bytes(-1), StandardCharsets.ISO_8859_1), null, 0, false);
   }
 
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   private LuaOutcome outcome(LuaStack stack) {
     unusable |= stack.read(2, 0) == LuaData.FALSE;
     try {

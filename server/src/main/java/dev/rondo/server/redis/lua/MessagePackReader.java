@@ -93,6 +93,7 @@ final class MessagePackReader {
     return LuaData.listOf(values);
   }
 
+  @SuppressWarnings("ReferenceEquality") // identity is meant
   private LuaData map(long size) {
     descend();
     List<Field> fields = new ArrayList<>();

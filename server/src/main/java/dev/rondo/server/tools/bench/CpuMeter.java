@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -93,7 +94,7 @@ public final class CpuMeter implements Bench.Period {
           others.add(address.at(replica.group(1), Integer.parseInt(replica.group(2))));
         }
       }
-      return others;
+      return Collections.unmodifiableList(others);
     }
   }
 

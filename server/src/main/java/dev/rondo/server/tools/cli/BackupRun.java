@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -169,7 +170,7 @@ final class BackupRun {
     if (live.isEmpty() && region != null) {
       throw new IOException("no live node is in the data centre " + region);
     }
-    return live;
+    return Collections.unmodifiableList(live);
   }
 
   private ClusterSnapshot connect(List<Address> nodes) {

@@ -36,7 +36,7 @@ final class ClusterQueries {
     }
     members.sort(
         Comparator.<Map<String, Object>, String>comparing(member -> text(member, "ip"))
-            .thenComparing(member -> Long.parseLong(text(member, "port"))));
+            .thenComparingLong(member -> Long.parseLong(text(member, "port"))));
     return members;
   }
 

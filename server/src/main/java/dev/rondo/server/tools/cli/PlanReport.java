@@ -1,5 +1,6 @@
 package dev.rondo.server.tools.cli;
 
+import com.google.errorprone.annotations.FormatMethod;
 import dev.rondo.server.config.ThreadPlan;
 import dev.rondo.server.tools.sizing.BuiltInCosts;
 import dev.rondo.server.tools.sizing.Costs;
@@ -291,6 +292,7 @@ record PlanReport(
     return warnings;
   }
 
+  @FormatMethod
   private static String text(String format, Object... values) {
     return String.format(Locale.ROOT, format, values);
   }

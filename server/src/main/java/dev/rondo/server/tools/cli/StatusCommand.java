@@ -38,10 +38,6 @@ final class StatusCommand implements Callable<Integer> {
           "differences",
           "leases");
 
-  private static final String WAITS_OUTSIDE =
-      "%s waits to replace a lost node: with cluster-keep-together yes, the ring has one node for"
-          + " each replica";
-
   @Mixin private NodeOptions node = new NodeOptions();
 
   @Option(names = "--json", description = "Prints the result as one line of JSON.")
@@ -88,7 +84,11 @@ final class StatusCommand implements Callable<Integer> {
       if ("1".equals(info.get("cluster_keep_together"))) {
         nodes.stream()
             .filter(each -> "joining".equals(each.get("state")))
-            .forEach(each -> out.println(WAITS_OUTSIDE.formatted(each.get("address"))));
+            .forEach(each ->
+                out.println(
+                    each.get("address")
+                        + " waits to replace a lost node: with cluster-keep-together yes,"
+                        + " the ring has one node for each replica"));
       }
       out.println();
       TextTable.of(COLUMNS, nodes).forEach(out::println);

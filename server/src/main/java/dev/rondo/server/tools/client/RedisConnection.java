@@ -176,20 +176,17 @@ public final class RedisConnection implements Closeable {
 
   private RedisValue read(int depth) throws IOException {
     RedisMessage message = link.read();
-    if (message instanceof BulkStringHeaderRedisMessage header) {
-      return readBulk(header.bulkStringLength());
-    } else if (message instanceof FullBulkStringRedisMessage nothing) {
-      return nothing.isNull() ? new RedisValue.Nil() : new RedisValue.Text("");
-    } else if (message instanceof SimpleStringRedisMessage text) {
-      return new RedisValue.Text(text.content());
-    } else if (message instanceof IntegerRedisMessage number) {
-      return new RedisValue.Whole(number.value());
-    } else if (message instanceof ErrorRedisMessage error) {
-      return new RedisValue.Failure(error.content());
-    } else if (message instanceof ArrayHeaderRedisMessage array && depth < MAX_DEPTH) {
-      return array.isNull() ? new RedisValue.Nil() : readItems(array.length(), depth + 1);
-    }
-    throw new IOException(address + ": unexpected answer: " + message);
+    return switch (message) {
+      case BulkStringHeaderRedisMessage header -> readBulk(header.bulkStringLength());
+      case FullBulkStringRedisMessage nothing ->
+          nothing.isNull() ? new RedisValue.Nil() : new RedisValue.Text("");
+      case SimpleStringRedisMessage text -> new RedisValue.Text(text.content());
+      case IntegerRedisMessage number -> new RedisValue.Whole(number.value());
+      case ErrorRedisMessage error -> new RedisValue.Failure(error.content());
+      case ArrayHeaderRedisMessage array when depth < MAX_DEPTH ->
+          array.isNull() ? new RedisValue.Nil() : readItems(array.length(), depth + 1);
+      default -> throw new IOException(address + ": unexpected answer: " + message);
+    };
   }
 
   private RedisValue readBulk(int length) throws IOException {

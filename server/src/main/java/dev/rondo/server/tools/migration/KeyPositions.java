@@ -9,6 +9,7 @@ import dev.rondo.server.tools.client.RedisConnection;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -107,7 +108,7 @@ final class KeyPositions implements Closeable {
     for (int i = row.first(); i <= last && i < words.size(); i += Math.max(1, row.step())) {
       keys.add(words.get(i));
     }
-    return keys;
+    return Collections.unmodifiableList(keys);
   }
 
   private List<byte[]> ask(List<byte[]> words, Runnable everything) {
@@ -124,7 +125,7 @@ final class KeyPositions implements Closeable {
       for (RedisValue key : connection().read().items()) {
         keys.add(key.bytes());
       }
-      return keys;
+      return Collections.unmodifiableList(keys);
     } catch (ServerErrorException scriptThatNamesNoKeys) {
       everything.run();
     } catch (IOException _) {

@@ -92,29 +92,17 @@ class RdbCollectionsTest {
   }
 
   private static String shown(RestoredValue value) {
-    switch (value) {
-      case ListValue(var elements) -> {
-        return "list " + elements.stream().map(RdbCollectionsTest::hex).collect(joining(" "));
-      }
-      case SetValue(var members) -> {
-        return "set " + sorted(members.stream().map(RdbCollectionsTest::hex));
-      }
-      case HashValue(var fields) -> {
-        return "hash " + sorted(fields.stream().map(RdbCollectionsTest::field));
-      }
-      case StringValue string -> {
-        return "string " + hex(string.bytes());
-      }
-      case StreamValue _ -> {
-        return "stream"; // damage may turn another type into one
-      }
-      case SortedSetValue _ -> {
-        return "zset "
-            + sorted(
-                ((SortedSetValue) value)
-                    .members().stream().map(m -> hex(m.getKey()) + "=" + score(m.getValue())));
-      }
-    }
+    return switch (value) {
+      case ListValue(var elements) ->
+          "list " + elements.stream().map(RdbCollectionsTest::hex).collect(joining(" "));
+      case SetValue(var members) -> "set " + sorted(members.stream().map(RdbCollectionsTest::hex));
+      case HashValue(var fields) ->
+          "hash " + sorted(fields.stream().map(RdbCollectionsTest::field));
+      case StringValue string -> "string " + hex(string.bytes());
+      case StreamValue _ -> "stream"; // damage may turn another type into one
+      case SortedSetValue(var members) ->
+          "zset " + sorted(members.stream().map(m -> hex(m.getKey()) + "=" + score(m.getValue())));
+    };
   }
 
   private static String field(HashValue.Field field) {

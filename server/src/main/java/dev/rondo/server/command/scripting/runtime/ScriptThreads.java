@@ -22,10 +22,6 @@ import org.jspecify.annotations.Nullable;
  * {@link ScriptQueue} for the scheduling rules. Thread-safe.
  */
 public final class ScriptThreads implements AutoCloseable {
-  /** The reply while a script takes too long (Redis command page EVAL). */
-  private static final String BUSY =
-      "BUSY Redis is busy running a script. You can only call %s KILL or SHUTDOWN NOSAVE.";
-
   private static final String NOT_BUSY = "NOTBUSY No scripts in execution right now.";
   private static final String UNKILLABLE =
       "UNKILLABLE Sorry the script already executed write commands against the dataset. You can"
@@ -266,8 +262,11 @@ public final class ScriptThreads implements AutoCloseable {
     return execution != null && runNanos(execution) > SLOW_NANOS;
   }
 
+  /** The reply while a script takes too long (Redis command page EVAL). */
   private static CommandException busy(Execution execution) {
-    return new CommandException(BUSY.formatted(execution.runsFunction() ? "FUNCTION" : "SCRIPT"));
+    return new CommandException(
+        "BUSY Redis is busy running a script. You can only call %s KILL or SHUTDOWN NOSAVE."
+            .formatted(execution.runsFunction() ? "FUNCTION" : "SCRIPT"));
   }
 
   private boolean isBusy(Execution execution) {
