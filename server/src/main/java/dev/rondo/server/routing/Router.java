@@ -211,11 +211,14 @@ final class Router {
     boolean oneSlot = needsOneSlot.getAsBoolean();
     boolean mayUseAnyKey = false;
     for (Queued queued : transaction.queue()) {
+      if (queued.spec().is(CommandFlag.ONE_NODE_ONLY)) {
+        return new Route.Refuse(ErrorReplies.execAbort(oneNodeOnly(queued.spec())));
+      }
+    }
+    for (Queued queued : transaction.queue()) {
       CommandSpec spec = queued.spec();
       mayUseAnyKey |= spec.is(CommandFlag.WHOLE_KEYSPACE) || queued.isProgram();
-      if (spec.is(CommandFlag.ONE_NODE_ONLY)) {
-        return new Route.Refuse(ErrorReplies.execAbort(oneNodeOnly(spec)));
-      } else if (spec.is(CommandFlag.WHOLE_KEYSPACE) && oneSlot) {
+      if (spec.is(CommandFlag.WHOLE_KEYSPACE) && oneSlot) {
         return new Route.Refuse(ErrorReplies.crossSlot(spec));
       } else if (spec.flushes() && !state.keepsTogether()) {
         return new Route.Refuse(ErrorReplies.execAbort(ErrorReplies.cannotFlush(spec)));

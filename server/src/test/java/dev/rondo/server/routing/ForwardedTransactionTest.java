@@ -182,6 +182,19 @@ final class ForwardedTransactionTest {
     assertThat(here.run("get " + ours)).isEqualTo("$-1\r\n");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"swapdb 0 1; select 1; flushdb", "flushall; swapdb 0 1", "swapdb 0 1"})
+  void aRefusedSwapLetsNoFlushRun(String commands) {
+    here.run("select 1");
+    here.run("set %s new".formatted(ours));
+    here.run("select 0");
+
+    assertThat(exec(here, commands.split("; "))).startsWith("-EXECABORT").contains("SWAPDB");
+
+    here.run("select 1");
+    assertThat(here.run("get " + ours)).isEqualTo("$3\r\nnew\r\n");
+  }
+
   @Test
   void aKeyAndItsNamesakesInOtherDatabasesAreOfOneSlot() {
     String copy = "{" + theirs + "}";

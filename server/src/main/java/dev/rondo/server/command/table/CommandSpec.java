@@ -506,9 +506,9 @@ public final class CommandSpec {
     return is(CommandFlag.READONLY) && waiting() == null;
   }
 
-  /** Whether a call changes whole databases. */
+  /** Whether a call empties whole databases: FLUSHDB and FLUSHALL. */
   public boolean flushes() {
-    return is(CommandFlag.WHOLE_KEYSPACE) && changesData() && !hasKeys;
+    return name.equals("flushdb") || name.equals("flushall");
   }
 
   /** Whether a call sends a message to subscribers. */
