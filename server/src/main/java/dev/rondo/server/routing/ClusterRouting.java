@@ -172,15 +172,6 @@ public final class ClusterRouting implements CommandRouting, Batching {
     return forwardedCommands.sum();
   }
 
-  @Override
-  public boolean missesMajority(List<Key> keys, Level level) {
-    ClusterState state = peers.state();
-    IntStream slots =
-        keys.isEmpty() ? IntStream.range(0, Slots.COUNT) : keys.stream().mapToInt(Key::slot);
-    return slots.anyMatch(
-        slot -> !state.hasMajority(state.replicasOfLevel(level, state.replicas(slot))));
-  }
-
   private static void noteWrite(RoutedCall call) {
     List<Key> keys = call.writtenKeys();
     if (!keys.isEmpty()) {

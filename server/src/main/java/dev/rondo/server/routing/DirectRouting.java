@@ -107,11 +107,6 @@ public record DirectRouting(
   }
 
   @Override
-  public boolean missesMajority(List<Key> keys, Level level) {
-    return usual.missesMajority(keys, level);
-  }
-
-  @Override
   public Batching batching() {
     return usual.batching();
   }

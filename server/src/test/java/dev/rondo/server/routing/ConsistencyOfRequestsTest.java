@@ -112,7 +112,18 @@ final class ConsistencyOfRequestsTest {
   }
 
   @Test
-  void readOnlyReadsOneReplicaWithoutAMajority() {
+  void readOnlyLowersNoLevelWithoutAMajority() {
+    assertThat(run("set session ada")).isEqualTo("+OK\r\n");
+    cluster.ring.dead.add(cluster.node(1).id);
+
+    for (String read : List.of("get session", "exists session", "mget session other")) {
+      assertThat(run("readonly", read)).startsWith(REFUSED);
+    }
+  }
+
+  @Test
+  void withTheSettingReadOnlyReadsOneReplica() {
+    ofReadOnly = ConsistencyChoice.STALE_READS;
     policy(List.of(), rule("lock*", Named.SERIAL, Named.SERIAL));
     assertThat(run("set session ada")).isEqualTo("+OK\r\n");
     cluster.ring.dead.add(cluster.node(1).id);

@@ -40,15 +40,6 @@ public interface CommandRouting {
     return true;
   }
 
-  /**
-   * Whether any of the keys lacks a reachable majority among the replicas that the level uses.
-   *
-   * @param keys empty for all keys
-   */
-  default boolean missesMajority(List<Key> keys, Level level) {
-    return false;
-  }
-
   /** Runs the commands that wait in a pipeline. */
   default Batching batching() {
     return Batching.NONE;

@@ -242,14 +242,7 @@ public final class Dispatcher implements CommandContext {
       refuse(session, command.spec(), moved, target);
       return;
     }
-    StaleRead stale = null;
-    if (isReadOnly && routes() && command.is(READONLY)) {
-      Consistency lower =
-          consistency(session, chosen.orElse(ConsistencyChoice.STALE_READS), command);
-      if (!lower.equals(consistency)) {
-        stale = new StaleRead(this, routing, command, session, consistency, lower, target);
-      }
-    }
+    
     Waiting waiting = command.spec().waiting();
     if (queue != null) {
       CheckedCommand checked =
@@ -259,15 +252,14 @@ public final class Dispatcher implements CommandContext {
               session.multi().transaction(),
               session,
               consistency,
-              stale == null ? target : stale);
+              target);
       session.multi().transaction(null);
       routing.batching().queued(checked);
       queue.accept(checked);
     } else if (waiting == null || blocking == null || !waiting.waits(command.arguments())) {
-      route(command, session, consistency, stale == null ? target : stale);
+      route(command, session, consistency, target);
     } else {
-      Consistency now = stale == null ? consistency : stale.possibleNow();
-      blocking.run(this, command, waiting, session, now, target);
+      blocking.run(this, command, waiting, session, consistency, target);
     }
   }
 

@@ -49,7 +49,7 @@ public final class ConsistencyPolicy {
    * @param users the choices of users by their names
    * @param patterns the choices of key patterns; the first match wins
    * @param replicas N
-   * @param ofReadOnly what READONLY chooses while a majority can be reached
+   * @param ofReadOnly what READONLY chooses
    */
   public ConsistencyPolicy(
       Consistency server,
@@ -84,7 +84,7 @@ public final class ConsistencyPolicy {
     return new ConsistencyPolicy(server, List.of(), List.of(), 1, ConsistencyChoice.NONE);
   }
 
-  /** The levels that READONLY chooses while a majority can be reached. */
+  /** The levels that READONLY chooses. */
   public ConsistencyChoice ofReadOnly() {
     return ofReadOnly;
   }
