@@ -172,10 +172,7 @@ public final class ClusterSettings {
 
   public static final Setting<Boolean> SLOPPY_QUORUM =
       fixed(
-          "sloppy-quorum",
-          yesNo(),
-          true,
-          "Whether a fallback node may accept a write on behalf of a replica that is down.");
+          "sloppy-quorum", yesNo(), false, "Whether fallback nodes may accept a write at a level that needs a majority, such as" + " QUORUM, when that majority is unreachable. Both sides of a network partition can then" + " change the same key.");
 
   public static final Setting<Boolean> KEEP_TOGETHER =
       changeable(

@@ -51,7 +51,7 @@ final class AbsenceSimulationTest {
     Seeds.run(
         Seeds.count(10),
         simulation -> {
-          SimCluster cluster = SimCluster.of(simulation, 3).sloppy(false).fixedShares().formed();
+          SimCluster cluster = SimCluster.of(simulation, 3).fixedShares().formed();
           SimMember busy = cluster.member(2);
           busy.pause();
           awaitLoss(cluster, busy);
@@ -71,7 +71,7 @@ final class AbsenceSimulationTest {
     Seeds.run(
         Seeds.count(10),
         simulation -> {
-          SimCluster cluster = SimCluster.of(simulation, 3).sloppy(false).fixedShares().formed();
+          SimCluster cluster = SimCluster.of(simulation, 3).fixedShares().formed();
           SimMember gone = cluster.member(2);
           gone.vanish();
           awaitLoss(cluster, gone);
@@ -88,7 +88,7 @@ final class AbsenceSimulationTest {
     Seeds.run(
         Seeds.count(2),
         simulation -> {
-          SimCluster cluster = SimCluster.of(simulation, 5).fixedShares().formed();
+          SimCluster cluster = SimCluster.of(simulation, 5).sloppy(true).fixedShares().formed();
           simulation.runFor(Duration.ofSeconds(1));
           Key key = new Key(0, SimCommand.bytes("k"));
           List<SimMember> replicas =

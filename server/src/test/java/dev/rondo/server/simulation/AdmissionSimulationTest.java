@@ -25,7 +25,7 @@ final class AdmissionSimulationTest {
   private static final int KEYS = 1500;
 
   private static SimCluster serving(Simulation simulation) {
-    SimCluster cluster = SimCluster.of(simulation, 3).seeds(3).sloppy(false).fixedShares().build();
+    SimCluster cluster = SimCluster.of(simulation, 3).seeds(3).fixedShares().build();
     cluster.shareMetadata();
     FormedRings.formed(cluster).awaitTime();
     assertThat(reply(cluster, "SET session ada")).isEqualTo("OK");
@@ -98,7 +98,7 @@ final class AdmissionSimulationTest {
         Seeds.count(1, 3),
         simulation -> {
           SimCluster cluster =
-              SimCluster.of(simulation, 4).seeds(3).sloppy(false).fixedShares().build();
+              SimCluster.of(simulation, 4).seeds(3).fixedShares().build();
           SimMember old = cluster.member(3);
           FormedRings.leaveOver(old, false, true);
           cluster.left.add(old);

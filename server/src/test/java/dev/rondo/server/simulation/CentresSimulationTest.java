@@ -31,7 +31,6 @@ final class CentresSimulationTest {
         SimCluster.of(simulation, 6)
             .seeds(2)
             .centres(List.of(EAST, WEST))
-            .sloppy(false)
             .fixedShares()
             .build();
     for (SimMember east : cluster.in(EAST)) {

@@ -38,7 +38,7 @@ final class CleanSlotSimulationTest {
     final Key key;
 
     Scene(Simulation simulation) {
-      cluster = SimCluster.of(simulation, 3).sloppy(false).fixedShares().formed();
+      cluster = SimCluster.of(simulation, 3).fixedShares().formed();
       simulation.runFor(Duration.ofSeconds(1));
       first = cluster.member(0);
       other = cluster.member(1);
@@ -76,7 +76,7 @@ final class CleanSlotSimulationTest {
     }
 
     private Move(Simulation simulation, Consumer<Node> beginPlan) {
-      cluster = SimCluster.of(simulation, 4).sloppy(false).fixedShares().formed();
+      cluster = SimCluster.of(simulation, 4).fixedShares().formed();
       simulation.runFor(Duration.ofSeconds(1));
       other = cluster.member(0);
       former = cluster.member(3);

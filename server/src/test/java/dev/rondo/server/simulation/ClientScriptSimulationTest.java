@@ -212,10 +212,14 @@ final class ClientScriptSimulationTest {
     actAsOneNode(1, THREE, schedules);
   }
 
-  /** With fallback nodes, only SERIAL promises one order. */
+  /** The two nodes are one replica and a node that could stand in for the others. */
+@Test void linearizableWhenAPartitionLeavesKeysWithoutAMajority() {
+actAsOneNode(1, Shape.of(5, 3, QUORUM), FaultSchedule.all(PARTITION.of("AD", "BD", "AB", "CD"), 1, 2)); }
+
+/** With {@code sloppy-quorum yes}, only SERIAL promises one order. */
   @Test
   void linearizableInAStorm() {
-    List<Shape> shapes = List.of(THREE, FIVE, Shape.of(5, 3, SERIAL));
+    List<Shape> shapes = List.of(THREE, FIVE, Shape.of(5, 3, SERIAL).sloppy(), Shape.of(5, 3, QUORUM));
     Seeds.run(
         Seeds.count(2),
         simulation -> {
@@ -249,8 +253,7 @@ final class ClientScriptSimulationTest {
 
   @Test
   void writesToFallbackNodesAreMerged() {
-    areMerged(
-        1, Shape.of(5, 3, QUORUM), FaultSchedule.all(PARTITION.of("AD", "BD", "AB", "CD"), 1, 2));
+    areMerged(1, Shape.of(5, 3, QUORUM).sloppy(), FaultSchedule.all(PARTITION.of("AD", "BD", "AB", "CD"), 1, 2));
   }
 
   @Test

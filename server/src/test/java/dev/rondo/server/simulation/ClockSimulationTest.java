@@ -30,7 +30,7 @@ final class ClockSimulationTest {
         Seeds.count(2, 10),
         simulation -> {
           SimCluster cluster =
-              SimCluster.of(simulation, size).slowPercent(10).sloppy(false).fixedShares().build();
+              SimCluster.of(simulation, size).slowPercent(10).fixedShares().build();
           Duration by = Duration.ofHours(simulation.schedule().variant("hours", List.of(2, -2)));
           SimMember member = cluster.member(simulation.schedule().sweep(size));
           scenario.accept(cluster, new Wrong(member, by));
@@ -149,7 +149,7 @@ final class ClockSimulationTest {
         Seeds.count(3),
         simulation -> {
           SimCluster cluster =
-              SimCluster.of(simulation, 3).slowPercent(10).sloppy(false).fixedShares().build();
+              SimCluster.of(simulation, 3).slowPercent(10).fixedShares().build();
           FormedRings.formed(cluster);
           long flushedAt = cluster.member(0).machine.wallClock().millis();
           cluster.members.forEach(member -> member.flush(flushedAt << 16));

@@ -52,7 +52,7 @@ final class CopySimulationTest {
 
     Scene(Simulation simulation, int nodes) {
       cluster =
-          SimCluster.of(simulation, nodes).slowPercent(20).sloppy(false).fixedShares().formed();
+          SimCluster.of(simulation, nodes).slowPercent(20).fixedShares().formed();
       await(push(SOURCE, items));
       simulation.runFor(Duration.ofMillis(500));
       cluster.network.addTap((_, _, _, message) -> {

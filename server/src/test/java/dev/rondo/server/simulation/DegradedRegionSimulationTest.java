@@ -19,7 +19,6 @@ final class DegradedRegionSimulationTest {
         SimCluster.of(simulation, 6)
             .seeds(6)
             .centres(List.of("east", "west"))
-            .sloppy(false)
             .fixedShares()
             .build();
     FormedRings.formed(cluster);

@@ -95,9 +95,7 @@ record Deployment(
     return simulation.randomFor(name).nextInt(count) == 0;
   }
 
-  /**
-   * At the other levels, fallback nodes would take writes that are merged, and not linearizable.
-   */
+  /** SERIAL must be linearizable with {@code sloppy-quorum yes}; the other levels get the default. */
   boolean isSloppy() {
     return level == Level.Named.SERIAL;
   }

@@ -40,7 +40,6 @@ final class FlushSimulationTest {
           SimCluster.of(simulation, nodes)
               .seeds(nodes)
               .slowPercent(10)
-              .sloppy(false)
               .fixedShares()
               .formed();
       this.a = cluster.member(0);

@@ -38,7 +38,7 @@ final class ForgetSimulationTest {
     Seeds.run(
         Seeds.count(1, 4),
         simulation ->
-            test.accept(SimCluster.of(simulation, size).sloppy(false).fixedShares().formed()));
+            test.accept(SimCluster.of(simulation, size).fixedShares().formed()));
   }
 
   /** Stores sessions of which all these nodes are replicas. */

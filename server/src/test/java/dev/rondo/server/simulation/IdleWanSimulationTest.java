@@ -27,7 +27,6 @@ final class IdleWanSimulationTest {
             .seeds(6)
             .centres(REGIONS)
             .wanDelay(Duration.ofMillis(35))
-            .sloppy(false)
             .fixedShares()
             .formed();
     simulation.runFor(Duration.ofMillis(12_000 + simulation.newRandom().nextInt(1000)));

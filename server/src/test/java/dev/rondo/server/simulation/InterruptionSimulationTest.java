@@ -146,7 +146,7 @@ final class InterruptionSimulationTest {
   }
 
   private SimCluster formed(Simulation simulation, int nodes) {
-    SimCluster cluster = SimCluster.of(simulation, nodes).sloppy(false).fixedShares().formed();
+    SimCluster cluster = SimCluster.of(simulation, nodes).fixedShares().formed();
     simulation.runFor(Duration.ofSeconds(2));
     return cluster;
   }

@@ -37,7 +37,6 @@ final class KeyLockSimulationTest {
       cluster =
           SimCluster.of(simulation, 3)
               .slowPercent(slowPercent)
-              .sloppy(false)
               .fixedShares()
               .formed();
       a = cluster.member(0);

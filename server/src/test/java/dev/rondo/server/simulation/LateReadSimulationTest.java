@@ -21,7 +21,7 @@ final class LateReadSimulationTest {
   private static final String VALUE = "v".repeat(300);
 
   private static SimCluster formed(Simulation simulation) {
-    SimCluster cluster = SimCluster.of(simulation, 3).sloppy(false).fixedShares().formed();
+    SimCluster cluster = SimCluster.of(simulation, 3).fixedShares().formed();
     simulation.runFor(Duration.ofSeconds(1));
     return cluster;
   }

@@ -98,7 +98,7 @@ final class MovementSimulationTest {
         Seeds.count(3),
         simulation -> {
           SimCluster cluster =
-              formed(SimCluster.of(simulation, 3).sloppy(false).fixedShares().build());
+              formed(SimCluster.of(simulation, 3).fixedShares().build());
           SimMember joining = cluster.add();
           joining.start();
           simulation.runUntil(
@@ -126,7 +126,7 @@ final class MovementSimulationTest {
         Seeds.count(3),
         simulation -> {
           SimCluster cluster =
-              formed(SimCluster.of(simulation, 4).sloppy(false).fixedShares().build());
+              formed(SimCluster.of(simulation, 4).fixedShares().build());
           SimMember holder = cluster.member(0);
           SimMember staying = cluster.member(1);
           SimMember leaving = cluster.member(2);
@@ -297,7 +297,6 @@ final class MovementSimulationTest {
               formed(
                   SimCluster.of(simulation, 4 + random.nextInt(2))
                       .slowPercent(random.nextInt(20))
-                      .sloppy(false)
                       .fixedShares()
                       .build());
           Workload.start(cluster, List.of(INCREMENTS, READS), Duration.ofSeconds(20));
@@ -347,7 +346,7 @@ final class MovementSimulationTest {
         Seeds.count(3),
         simulation -> {
           SimCluster cluster =
-              formed(SimCluster.of(simulation, 3).seeds(2).sloppy(false).fixedShares().build());
+              formed(SimCluster.of(simulation, 3).seeds(2).fixedShares().build());
           cluster.add().start();
           int switchingMillis = 0;
           for (int step = 0; step < 1000; step++) {
@@ -370,7 +369,7 @@ final class MovementSimulationTest {
         simulation -> {
           RandomGenerator random = simulation.newRandom();
           SimCluster cluster =
-              formed(SimCluster.of(simulation, 3).seeds(2).sloppy(false).fixedShares().build());
+              formed(SimCluster.of(simulation, 3).seeds(2).fixedShares().build());
           List<String> names = IntStream.range(0, 60).mapToObj(i -> "session" + i).toList();
           for (String name : names) {
             cluster.ask(
@@ -412,7 +411,7 @@ final class MovementSimulationTest {
         Seeds.count(1),
         simulation -> {
           SimCluster cluster =
-              formed(SimCluster.of(simulation, 1).sloppy(false).fixedShares().build());
+              formed(SimCluster.of(simulation, 1).fixedShares().build());
           for (int i = 0; i < 60; i++) {
             cluster.ask(cluster.member(0), "SET s" + i + " " + "v".repeat(i % 4 == 0 ? 5 : 2000));
           }
@@ -472,7 +471,6 @@ final class MovementSimulationTest {
                   SimCluster.of(simulation, 3 + random.nextInt(3))
                       .seeds(2)
                       .slowPercent(random.nextInt(30))
-                      .sloppy(false)
                       .fixedShares()
                       .build());
           Workload.start(cluster, mixed(), Duration.ofSeconds(12));
@@ -512,7 +510,7 @@ final class MovementSimulationTest {
         Seeds.count(1),
         simulation -> {
           SimCluster cluster =
-              formed(SimCluster.of(simulation, 4).seeds(2).sloppy(false).fixedShares().build());
+              formed(SimCluster.of(simulation, 4).seeds(2).fixedShares().build());
           Workload.start(cluster, mixed(), Duration.ofSeconds(3));
           simulation.runFor(Duration.ofSeconds(1));
           SimMember keeper = cluster.member(0);

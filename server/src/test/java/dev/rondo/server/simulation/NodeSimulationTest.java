@@ -132,7 +132,6 @@ final class NodeSimulationTest {
               formed(
                   SimCluster.of(simulation, size)
                       .slowPercent(20)
-                      .sloppy(false)
                       .fixedShares()
                       .build());
           storm(cluster, collecting());
@@ -157,7 +156,6 @@ final class NodeSimulationTest {
               formed(
                   SimCluster.of(simulation, size)
                       .slowPercent(20)
-                      .sloppy(false)
                       .fixedShares()
                       .build());
           storm(cluster, hot());
@@ -230,7 +228,6 @@ final class NodeSimulationTest {
               formed(
                   SimCluster.of(simulation, SimCluster.REPLICAS)
                       .slowPercent(random.nextInt(20))
-                      .sloppy(false)
                       .fixedShares()
                       .build());
           Workload counting =
@@ -490,7 +487,6 @@ final class NodeSimulationTest {
               formed(
                   SimCluster.of(simulation, 4 + random.nextInt(2))
                       .slowPercent(random.nextInt(20))
-                      .sloppy(false)
                       .fixedShares()
                       .build());
           Workload workload =

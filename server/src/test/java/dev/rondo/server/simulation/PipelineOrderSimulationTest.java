@@ -35,7 +35,6 @@ final class PipelineOrderSimulationTest {
               SimCluster.of(simulation, 3 + simulation.newRandom().nextInt(3))
                   .slowPercent(30)
                   .pipelineOrder(Deployment.pipelineOrder(simulation))
-                  .sloppy(false)
                   .fixedShares()
                   .formed();
           simulation.runFor(Duration.ofSeconds(2)); // until the leases are granted

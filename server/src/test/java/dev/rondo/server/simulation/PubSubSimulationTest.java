@@ -99,7 +99,7 @@ final class PubSubSimulationTest {
         simulation ->
             scenario.accept(
                 new Scene(
-                    SimCluster.of(simulation, 3).seeds(3).sloppy(false).fixedShares().formed())));
+                    SimCluster.of(simulation, 3).seeds(3).fixedShares().formed())));
   }
 
   private static Scene started(SimCluster cluster) {
@@ -198,7 +198,6 @@ final class PubSubSimulationTest {
                   SimCluster.of(simulation, 4)
                       .seeds(2)
                       .centres(List.of("east", "west"))
-                      .sloppy(false)
                       .fixedShares()
                       .build());
           assertThat(s.chatter(300))

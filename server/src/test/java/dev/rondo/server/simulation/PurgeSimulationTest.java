@@ -38,7 +38,7 @@ final class PurgeSimulationTest {
   }
 
   private static SimCluster formed(Simulation simulation, int size, RepairSettings repair) {
-    return SimCluster.of(simulation, size).repair(repair).sloppy(false).fixedShares().formed();
+    return SimCluster.of(simulation, size).repair(repair).fixedShares().formed();
   }
 
   /** Sends commands of one kind to some keys for a second. */

@@ -61,7 +61,6 @@ final class RangeSimulationTest {
           SimCluster.of(simulation, 3)
               .slowPercent(20)
               .repair(onlyWhenAsked)
-              .sloppy(false)
               .fixedShares()
               .formed();
       List<NodeId> replicas = cluster.member(0).node().state().replicas(KEY.slot());

@@ -32,7 +32,6 @@ final class RecoverySimulationTest {
         .seeds(size)
         .slowPercent(10)
         .repair(ASKED)
-        .sloppy(false)
         .fixedShares()
         .formed();
   }

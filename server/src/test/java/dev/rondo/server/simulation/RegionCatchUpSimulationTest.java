@@ -29,7 +29,6 @@ final class RegionCatchUpSimulationTest {
         .centres(List.of(names))
         .wanDelay(Duration.ofMillis(35))
         .repair(FaultInjector.REPAIR)
-        .sloppy(false)
         .fixedShares()
         .build();
   }

@@ -46,7 +46,7 @@ final class RequestCostSimulationTest {
         Seeds.count(1),
         simulation -> {
           SimCluster cluster =
-              SimCluster.of(simulation, nodes).sloppy(false).fixedShares().formed();
+              SimCluster.of(simulation, nodes).fixedShares().formed();
           AtomicInteger sent = new AtomicInteger();
           cluster.network.addTap((_, _, _, message) -> {
             if (message instanceof ForwardMessages.ForwardBatch

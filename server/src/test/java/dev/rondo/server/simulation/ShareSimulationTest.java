@@ -32,7 +32,7 @@ final class ShareSimulationTest {
 
   /** A cluster whose nodes have run long enough to count as warm. */
   private static SimCluster warm(Simulation simulation, int size) {
-    SimCluster cluster = SimCluster.of(simulation, size).seeds(3).sloppy(false).build();
+    SimCluster cluster = SimCluster.of(simulation, size).seeds(3).build();
     FormedRings.formed(cluster);
     assertThat(cluster.members).noneMatch(member -> member.node().shares().isCold());
     awaitFullShares(cluster, FAILOVER);

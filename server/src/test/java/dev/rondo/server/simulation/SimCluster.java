@@ -140,7 +140,7 @@ final class SimCluster {
       return this;
     }
 
-    /** Whether fallback nodes take writes for replicas that are down. */
+    /** Whether fallback nodes also count for levels that need a majority. */
     Builder sloppy(boolean sloppy) {
       this.sloppy = sloppy;
       return this;

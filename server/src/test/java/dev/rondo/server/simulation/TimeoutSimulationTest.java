@@ -231,7 +231,6 @@ final class TimeoutSimulationTest {
               SimCluster.of(simulation, 6)
                   .seeds(6)
                   .centres(List.of("east", "west"))
-                  .sloppy(false)
                   .fixedShares()
                   .formed();
           List<SimMember> east = new ArrayList<>(cluster.in("east"));

@@ -44,7 +44,6 @@ final class UndoSimulationTest {
               .seeds(nodes)
               .slowPercent(10)
               .repair(FaultInjector.REPAIR)
-              .sloppy(false)
               .fixedShares()
               .formed();
       this.a = cluster.member(0);

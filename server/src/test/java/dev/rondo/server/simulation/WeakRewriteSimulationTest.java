@@ -26,7 +26,7 @@ final class WeakRewriteSimulationTest {
   }
 
   private static void play(Simulation simulation) {
-    SimCluster cluster = SimCluster.of(simulation, 5).seeds(3).fixedShares().formed();
+    SimCluster cluster = SimCluster.of(simulation, 5).seeds(3).sloppy(true).fixedShares().formed();
     ClusterState ring = cluster.member(0).node().state();
     List<NodeId> replicas = ring.replicas(SLOT);
     SimMember leaseholder = memberOf(cluster, replicas.get(0));

@@ -35,7 +35,6 @@ final class WrongClockSimulationTest {
               .seeds(3)
               .slowPercent(10)
               .repair(repair)
-              .sloppy(false)
               .fixedShares()
               .formed();
       this.a = cluster.member(0);

@@ -64,10 +64,7 @@ record AppliedWrite<T extends @Nullable Object>(
     return flushes() ? Level.Named.ALL : request.level();
   }
 
-  boolean allowsFallbacks() {
-    return !flushes()
-        && request.mode() == WriteAdmission.Mode.SLOPPY
-        && !request.level().isSerial();
+  boolean isSloppy() { return !flushes() && request.mode() == WriteAdmission.Mode.SLOPPY;
   }
 
   boolean isPrompt() {

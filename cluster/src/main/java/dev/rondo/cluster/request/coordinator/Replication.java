@@ -47,7 +47,7 @@ public final class Replication {
   final ReplicaClient client;
   final Hints hints;
   final SlotLeases leases;
-  final boolean isSloppy;
+  
   final Consumer<WeakRewrite> rewrite;
   final LongAdder fallbackWrites = new LongAdder();
 
@@ -55,7 +55,7 @@ public final class Replication {
   private volatile Exports exports = Exports.NONE;
   private final ReplicaQueues queues;
 
-  private final ReplicaAvailability availability;
+  final ReplicaAvailability availability;
   private final PendingWrites deliveries = new PendingWrites();
 
   /**
@@ -85,7 +85,7 @@ public final class Replication {
     this.iterations = iterations;
     this.client = client;
     this.hints = hints;
-    this.isSloppy = settings.sloppy();
+    
     this.queues =
         new ReplicaQueues(state, requests, timers, iterations, client, settings.busyWrites());
     this.availability = availability;

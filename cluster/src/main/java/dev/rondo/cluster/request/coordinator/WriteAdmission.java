@@ -48,7 +48,7 @@ public final class WriteAdmission {
 
   /** Which nodes count for the level of a request. */
   public enum Mode {
-    /** Fallback nodes may count for replicas that are not live. */
+    /** Fallback nodes may count for replicas that are not live, if the level allows that. */
     SLOPPY,
     /** Only replicas confirm the write. */
     STRICT,
@@ -315,10 +315,7 @@ public final class WriteAdmission {
         || request.mode() == Mode.IMPORT) {
       return new Decision.Refuse(cutOff);
     }
-    return level.isSerial()
-        ? new Decision.Refuse(
-            ClusterException.unavailable("write=" + level + " needs the slot's lease"))
-        : new Decision.Run(null);
+    return availability.allowsFallbacks(level) ? new Decision.Run(null) : new Decision.Refuse(ClusterException.unavailable("write=" + level + " needs the slot's lease"));
   }
 
   /** Whether a write could not run now, but may later. */

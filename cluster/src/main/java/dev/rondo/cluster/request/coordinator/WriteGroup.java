@@ -251,7 +251,7 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
 
   @Override
   public boolean allowsFallbacks() {
-    return node.isSloppy && first.allowsFallbacks();
+    return first.isSloppy() && node.availability.allowsFallbacks(first.level());
   }
 
   @Override

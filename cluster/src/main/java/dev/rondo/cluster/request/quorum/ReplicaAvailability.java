@@ -20,12 +20,22 @@ public final class ReplicaAvailability {
   private final boolean sloppy;
 
   /**
-   * @param sloppy whether fallback nodes count for writes
+   * @param sloppy whether fallback nodes also count for a level that needs a majority
    */
   public ReplicaAvailability(ClusterState state, Requests requests, boolean sloppy) {
     this.state = state;
     this.requests = requests;
     this.sloppy = sloppy;
+  }
+
+  /**
+   * Whether a write at a level may do without a majority of the replicas, and so without the lease.
+   * Fallback nodes then count for it, and it is merged with the writes that it has not seen.
+   */
+  public boolean allowsFallbacks(Level level) {
+    // all slots have equally many replicas
+    return !level.isSerial()
+        && (sloppy || !level.isMajorityOf(state.replicasOfLevel(level, state.replicas(0)).size()));
   }
 
   public Requirement requirement(Level level, List<NodeId> all) {
@@ -86,7 +96,7 @@ public final class ReplicaAvailability {
     List<NodeId> all = state.replicasOfLevel(level, placement.replicas());
     List<NodeId> reachable = state.live(all);
     Requirement requirement = requirement(level, all);
-    if (sloppy && !isMet(requirement, reachable)) {
+    if (allowsFallbacks(level) && !isMet(requirement, reachable)) {
       addFallbacks(slot, all, reachable);
     }
     ClusterException refusal = enough(level, requirement, "write", all, reachable);

@@ -6,7 +6,7 @@ import dev.rondo.cluster.network.peer.InFlightLimits;
  * The settings of a coordinator.
  *
  * @param requestTimeoutMillis how long a client's request may take
- * @param sloppy whether a fallback node may take a write for a replica that is down
+ * @param sloppy whether fallback nodes also count for a level that needs a majority
  * @param hedgePercent the percentage of reads that may ask another replica because one is slow
  * @param retryPercent the percentage of reads that may be retried because a replica failed
  * @param inFlight the limits on requests in flight to other nodes
@@ -25,7 +25,7 @@ public record RequestSettings(
   public static final int BUSY_WRITES = 15;
 
   public static final RequestSettings DEFAULT =
-      new RequestSettings(2000, true, 5, 20, InFlightLimits.DEFAULT, BUSY_WRITES);
+      new RequestSettings(2000, false, 5, 20, InFlightLimits.DEFAULT, BUSY_WRITES);
 
   /** These settings with another value of {@code sloppy}. */
   public RequestSettings withSloppy(boolean value) {

@@ -1,4 +1,5 @@
 package dev.rondo.cluster.request.transaction;
+import dev.rondo.cluster.request.quorum.ReplicaAvailability;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Lists;
@@ -48,6 +49,7 @@ final class Committer {
       int replicas) {}
 
   private final ClusterState state;
+  private final ReplicaAvailability availability;
   private final Replica local;
   private final Deadlines deadlines;
   private final Leaseholders leaseholders;
@@ -58,8 +60,7 @@ final class Committer {
   private final PendingEffects effects;
   private final OpenCommits open;
 
-  Committer(
-      ClusterState state,
+  Committer(ClusterState state, ReplicaAvailability availability,
       Replica local,
       Deadlines deadlines,
       Leaseholders leaseholders,
@@ -71,6 +72,7 @@ final class Committer {
       OpenCommits open) {
     this.open = open;
     this.state = state;
+    this.availability = availability;
     this.local = local;
     this.deadlines = deadlines;
     this.leaseholders = leaseholders;
@@ -127,6 +129,7 @@ final class Committer {
     List<UsedKey> used = result.view().usedKeys();
     Level level = levelOf(result, used);
     CommitMode.Leases leases = leasesOf(result, used, level);
+    
     boolean fitsRecord = UsedKey.bytesOf(used) <= MAX_RECORD_BYTES;
     CommitMode.Spread spread = spreadOf(used);
     if (spread == CommitMode.Spread.ONE_KEY
@@ -135,7 +138,10 @@ final class Committer {
       spread = CommitMode.Spread.ONE_KEY_BEYOND_FENCE;
     }
     CommitMode mode = CommitMode.choose(result.spec().needs(state), spread, leases, fitsRecord);
-    Fence ofSingleKey = spread == CommitMode.Spread.ONE_KEY ? fence : Fence.NONE;
+    if (mode == CommitMode.NON_ATOMIC && leases == CommitMode.Leases.MISSING && result.spec().kind() != KeyLocks.Kind.CLONE && !availability.allowsFallbacks(level)) {
+mode = CommitMode.NO_MAJORITY; // only the keys with a majority would change
+}
+Fence ofSingleKey = spread == CommitMode.Spread.ONE_KEY ? fence : Fence.NONE;
 
     switch (mode) {
       case SINGLE_KEY ->

@@ -110,8 +110,7 @@ public final class Transactions implements OpenTransaction.Factory {
     this.resolver = new Resolver(state, local, timers, deadlines, leases, leaseholders, counts);
     this.attempts = new OpenAttempts(state, local, timers, leases, leaseholders);
     this.committer =
-        new Committer(
-            state,
+        new Committer(state, availability,
             local,
             deadlines,
             leaseholders,
