@@ -199,11 +199,7 @@ final class ClusterChecks {
   }
 
   private void backups() {
-    String command =
-        survey.layout().nodes().size() == 1
-            ? "rondo backup --keep 7"
-            : "rondo backup --all-nodes --keep 7";
-    nodesWhere(facts -> facts.backupMillis() == null)
+    String command = "rondo backup --keep 7"; nodesWhere(facts -> facts.backupMillis() == null)
         .ifPresent(nodes ->
             findings.accept(
                 Check.BACKUP_MISSING.found(

@@ -1,4 +1,5 @@
 package dev.rondo.server.tools.cli;
+import picocli.CommandLine.ParameterException;
 
 import dev.rondo.server.json.Json;
 import java.io.IOException;
@@ -18,7 +19,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "backup",
     description = {
-      "Backs up a node, or takes a consistent snapshot of the whole cluster.",
+      "Takes a consistent snapshot of the whole cluster, or of a single node.",
       "The nodes keep serving clients. Each node writes its part to its backup-dir,"
           + " which is a directory or S3-compatible storage. Backups are incremental: files"
           + " that are in the node's previous backup are not copied again."
@@ -42,8 +43,11 @@ final class BackupCommand implements Callable<Integer> {
           "Subdirectory or key prefix under each node's backup-dir. Default: backup-dir itself")
   private String directory = "";
 
-  @Option(names = "--all-nodes", description = "Backs up all nodes of the cluster.")
-  private boolean allNodes;
+  @Option(names = "--all-nodes", description = "Backs up all nodes of the cluster, as by default.")
+private boolean allNodes;
+
+@Option(names = "--this-node", description = "Stores only this node's part, which lacks the keys of other nodes.")
+private boolean thisNode;
 
   @Option(
       names = "--data-centre",
@@ -63,7 +67,7 @@ final class BackupCommand implements Callable<Integer> {
 
   @Option(
       names = "--keep-daily",
-      description = "With --all-nodes and --keep N, also keeps the last backup of each of N days.")
+      description = "With --keep N, also keeps the last backup of each of N days.")
   private boolean keepsDaily;
 
   @Option(
@@ -85,7 +89,8 @@ final class BackupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    List<String> options = new ArrayList<>();
+    if (thisNode && (allNodes || region != null)) { throw new ParameterException(spec.commandLine(), "--this-node excludes --all-nodes and --data-centre"); }
+List<String> options = new ArrayList<>();
     if (!directory.isEmpty()) {
       options.addAll(List.of("DIRECTORY", directory));
     }
@@ -101,7 +106,7 @@ final class BackupCommand implements Callable<Integer> {
             region,
             RondoCli.sleeperOf(spec),
             warning -> spec.commandLine().getErr().println("rondo: warning: " + warning));
-    BackupRun.Result result = allNodes || region != null ? run.ofAllNodes() : run.ofNode();
+    BackupRun.Result result = thisNode ? run.ofNode() : run.ofAllNodes();
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       out.println(Json.of(result));
@@ -129,7 +134,7 @@ final class BackupCommand implements Callable<Integer> {
       return "is complete for the data centre " + region + " only";
     }
     // the part of one member is not a snapshot of its cluster
-    return allNodes || result.consistent() ? "is complete" : "is complete for this node only";
+    return result.consistent() ? "is complete" : "is complete for this node only";
   }
 
   private List<String> retention() {

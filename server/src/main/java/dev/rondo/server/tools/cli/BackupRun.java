@@ -86,8 +86,7 @@ final class BackupRun {
       return ofAllNodes();
     }
     warnings.accept(
-        "this backs up one node; --all-nodes takes a snapshot of the cluster. 'rondo backup list'"
-            + " shows a backup that lacks the parts of other nodes as incomplete");
+        "this backs up one node. 'rondo backup list' shows a backup that lacks the parts of other" + " nodes as incomplete");
     try (ClusterSnapshot part = connect(List.of(node.address()))) {
       List<Map<String, Object>> rows = rowsOf(part, part.writeIndependently(keep));
       boolean retentionFailed =
@@ -195,25 +194,19 @@ final class BackupRun {
       snapshot.cancel(); // no retention would delete the parts of scheduled runs that keep failing
     } else if (outcome == Outcome.TAKEN) {
       parts = snapshot.write();
-    } else if (outcome == Outcome.UNSUPPORTED) {
-      warnings.accept(
-          "a node runs an older release, or the user may not run BACKUP PREPARE. The parts are not"
-              + " one snapshot, and no old backup is deleted");
-      parts = snapshot.writeIndependently(List.of());
     }
-    // Only a snapshot is committed, and the parts of older releases do not name their node.
-    BackupSummary summary = summaryOf(outcome == Outcome.TAKEN ? parts : Map.of(), expected);
+    BackupSummary summary = summaryOf(parts, expected);
     boolean hasAllKeys =
         !parts.isEmpty()
             && snapshot.failures().isEmpty()
-            && !isReported(rings.isEmpty() ? gapByGossip(snapshot) : gap(rings, summary.nodes()));
+            && !isReported(gap(rings, summary.nodes()));
     if (hasAllKeys && !snapshot.absent().isEmpty()) {
       warnings.accept(
           "unreachable nodes have no part; most replicas of each key have one."
               + " Writes that only those nodes have, as at LOCAL_QUORUM in a lost data centre, are missing");
     }
     Map<Address, IOException> undeleted = Map.of();
-    if (hasAllKeys && outcome == Outcome.TAKEN) {
+    if (hasAllKeys) {
       snapshot.failures().putAll(snapshot.commit(summary.encode(), List.of()));
       // old backups are deleted only once the new one is complete in all repositories
       if (!keep.isEmpty() && snapshot.failures().isEmpty()) {
@@ -237,18 +230,7 @@ final class BackupRun {
   }
 
   private Optional<String> gap(List<BackupRing> rings, List<String> parts) {
-    return rings.stream().flatMap(ring -> ring.gap(parts, region).stream()).findFirst();
-  }
-
-  /** For nodes that do not answer BACKUP RING. */
-  private Optional<String> gapByGossip(ClusterSnapshot snapshot)
-      throws IOException, InterruptedException {
-    if (region != null) {
-      return Optional.of("a backup of one data centre needs the command BACKUP RING");
-    }
-    return snapshot.absent().isEmpty() || queries.areMajorityOfAllSlots(snapshot.participants())
-        ? Optional.empty()
-        : Optional.of("some slots lack a majority of their replicas");
+    return rings.isEmpty() ? Optional.of("no node has answered BACKUP RING; the user may lack that permission") : rings.stream().flatMap(ring -> ring.gap(parts, region).stream()).findFirst();
   }
 
   private BackupSummary summaryOf(Map<Address, RedisValue> parts, @Nullable Long keys)

@@ -72,20 +72,6 @@ final class ClusterQueries {
         .toList();
   }
 
-  /** Whether some nodes are most of each slot's replicas: then they have all writes at QUORUM. */
-  boolean areMajorityOfAllSlots(List<NodeOptions.Address> nodes)
-      throws IOException, InterruptedException {
-    long slots = 0;
-    for (Range range : ranges()) {
-      long among =
-          range.nodes().stream().map(ClusterQueries::address).filter(nodes::contains).count();
-      if (2 * among > range.nodes().size()) {
-        slots += range.last() - range.first() + 1;
-      }
-    }
-    return slots == Slots.COUNT;
-  }
-
   /** The members that can be reached; the node itself when it is in no cluster. */
   List<NodeOptions.Address> liveNodes() throws IOException, InterruptedException {
     if (!isCluster()) {
@@ -111,7 +97,7 @@ final class ClusterQueries {
   /** All ranges, ascending. */
   List<Range> ranges() throws IOException, InterruptedException {
     List<Range> ranges = new ArrayList<>();
-    for (RedisValue shard : askForRanges().items()) {
+    for (RedisValue shard : ask(List.of("CLUSTER", "RANGES")).items()) {
       Map<String, RedisValue> fields = shard.fields();
       List<Map<String, Object>> nodes = new ArrayList<>();
       for (RedisValue each : field(fields, "nodes").items()) {
@@ -124,15 +110,6 @@ final class ClusterQueries {
     }
     ranges.sort((a, b) -> Long.compare(a.first(), b.first()));
     return ranges;
-  }
-
-  /** Nodes of release 0.1.0 have the exact replicas in CLUSTER SHARDS. */
-  private RedisValue askForRanges() throws IOException, InterruptedException {
-    try {
-      return ask(List.of("CLUSTER", "RANGES"));
-    } catch (ServerErrorException unknownOrForbidden) {
-      return ask(List.of("CLUSTER", "SHARDS"));
-    }
   }
 
   /**

@@ -30,11 +30,8 @@ final class ClusterSnapshot implements AutoCloseable {
     TAKEN,
     /** Nothing was written, and another attempt may succeed. */
     MISSED,
-    /** A node refuses backups, or is writing another one. */
-    REFUSED,
-    /** A node runs release 0.1.0, or the user may send only BACKUP WRITE. */
-    UNSUPPORTED
-  }
+    /** A node refuses backups or this user, or is writing another backup. */
+    REFUSED }
 
   /** Connections are opened in advance, because nodes wait only briefly for each step. */
   private record Participant(RedisConnection steps, RedisConnection writing) {
@@ -130,18 +127,10 @@ final class ClusterSnapshot implements AutoCloseable {
   }
 
   private Outcome outcomeOfPrepare() {
-    if (failures.values().stream().allMatch(ClusterSnapshot::isUnsupported)) {
-      return Outcome.UNSUPPORTED;
-    }
+    
     return failures.values().stream().anyMatch(ServerErrorException.class::isInstance)
         ? Outcome.REFUSED
         : Outcome.MISSED;
-  }
-
-  private static boolean isUnsupported(IOException failure) {
-    return failure instanceof ServerErrorException e
-        && (e.code().equals("NOPERM")
-            || String.valueOf(e.getMessage()).contains("unknown subcommand"));
   }
 
   /** Each node replies with an error once it has abandoned its part. */
@@ -149,7 +138,7 @@ final class ClusterSnapshot implements AutoCloseable {
     var _ = askIgnoringErrors(request("STEP", Stream.of("CANCEL")));
   }
 
-  /** The ring of each participant, except those that run release 0.2.0 or an earlier one. */
+  /** The ring of each participant that lets this user ask for it. */
   List<BackupRing> rings() {
     return askIgnoringErrors("BACKUP", "RING").stream()
         .map(reply -> JsonReader.read(reply.toString(), BackupRing.class))

@@ -150,7 +150,7 @@ final class StatusCommand implements Callable<Integer> {
     try {
       repair = questions.repairOf(host, port);
     } catch (IOException _) {
-      return; // an older version without these statistics
+      return; // the node has just failed, or the user may not ask; its row shows the rest
     }
     boolean underWay = Long.valueOf(1).equals(repair.get("under-way"));
     row.put(

@@ -255,13 +255,14 @@ class ClusterViewsTest {
   }
 
   @Test
-  void thePartOfOneMemberIsNotReportedAsABackupOfTheCluster() {
-    answerBackups(2);
-    assertThat(run("backup")).isZero();
-    assertThat(out.toString()).endsWith("is complete for this node only\n");
-    assertThat(err.toString()).contains("--all-nodes", "as incomplete");
+  void aBackupCoversTheClusterUnasked() { answerBackups(1);
+assertThat(run("backup")).isEqualTo(1); assertThat(out.toString()).endsWith("is NOT complete\n"); }
 
-    assertThat(run("backup", "--json")).isZero();
+@Test void thePartOfOneMemberIsNotReportedAsABackupOfTheCluster() { answerBackups(2); assertThat(run("backup", "--this-node")).isZero();
+    assertThat(out.toString()).endsWith("is complete for this node only\n");
+    assertThat(err.toString()).contains("as incomplete");
+
+    assertThat(run("backup", "--this-node", "--json")).isZero();
     assertThat(out.toString()).contains("\"complete\":true,\"consistent\":false,\"nodes\":");
   }
 
@@ -276,14 +277,11 @@ class ClusterViewsTest {
   }
 
   @Test
-  void nodesOfThePreviousReleaseAreBackedUpWithAWarning() {
-    answerBackups(2);
-    answers.put("BACKUP PREPARE", "-ERR unknown subcommand 'PREPARE'. Try BACKUP HELP.\r\n");
-    assertThat(run("backup", "--all-nodes", "--keep=2", "--json")).isZero();
-    assertThat(out.toString()).contains("\"complete\":true,\"consistent\":false");
-    assertThat(err.toString()).contains("not one snapshot");
-    assertThat(requests).contains("BACKUP WRITE").noneMatch(request -> request.contains("KEEP"));
-  }
+  void aUserWhoMayNotTakeASnapshotGetsNoBackup() { answerBackups(2);
+answers.put("BACKUP PREPARE", "-NOPERM User job has no permissions to run the 'backup|prepare' command\r\n");
+assertThat(run("backup", "--keep=2")).isEqualTo(1);
+assertThat(out.toString()).contains("NOPERM").endsWith("is NOT complete\n");
+assertThat(requests).noneMatch(request -> request.matches(".*(WRITE|KEEP).*")); }
 
   @Test
   void aKeyIsComparedOnItsReplicas() {
