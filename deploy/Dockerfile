@@ -2,7 +2,8 @@
 #
 #   docker build -f deploy/Dockerfile -t rondo:0.4.0 target
 #
-# Settings are options behind "server", or variables: RONDO_NODE_MEMORY is node-memory.
+# Settings are variables: RONDO_NODE_MEMORY is node-memory. Options replace the whole command, so
+# begin them with "server --dir /var/lib/rondo". A node refuses to start empty beside its data.
 FROM debian:trixie-slim
 
 # a fixed number, because Kubernetes compares and assigns numbers

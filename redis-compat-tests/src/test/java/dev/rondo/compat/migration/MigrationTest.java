@@ -1,4 +1,5 @@
 package dev.rondo.compat.migration;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -473,16 +474,13 @@ class MigrationTest {
         Files.createDirectory(directory.resolve("appendonlydir"))
             .resolve("appendonly.aof.1.incr.aof"),
         "new");
-    try (RondoProcess node = RondoProcess.start("--dir", directory.toString())) {
-      assertThat(node.outputTail(10_000)).contains("NOT LOADED", "rondo import redis://");
-    }
+    assertThatThrownBy(() -> RondoProcess.start("--dir", directory.toString()).close()).hasStackTraceContaining("rondo import redis://");
+assertThat(directory.toFile().list()).containsOnly("dump.rdb", "appendonlydir");
   }
 
   @Test
   void nodeOfClusterNamesTheImport() throws IOException {
     Path dump = Files.writeString(directory.resolve("dump.rdb"), "any");
-    try (RondoCluster cluster = RondoCluster.start(1, "--dir", directory.toString())) {
-      assertThat(cluster.node(0).outputTail(10_000)).contains("NOT LOADED", "rondo import " + dump);
-    }
+    assertThatThrownBy(() -> RondoCluster.start(1, "--dir", directory.toString()).close()).hasStackTraceContaining("rondo import " + dump);
   }
 }

@@ -126,7 +126,7 @@ public final class StorageSettings {
           "appendfilename",
           text(),
           "appendonly.aof",
-          "Redis append-only file in dir. If it is newer than dbfilename, nothing is loaded.");
+          "Redis append-only file in dir. If it is newer than dbfilename, the first start is refused.");
 
   public static final Setting<String> APPENDDIRNAME =
       fixed(

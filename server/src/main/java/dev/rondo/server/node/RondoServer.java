@@ -77,7 +77,6 @@ public final class RondoServer {
         new CommandCatalog(parts, report::stats, doctor, this::shutdownSoon).table();
     commands.complete(table);
     redisFiles.load(
-        base.store(),
         () -> new DumpLoader(config, base.clock(), base.store(), base.replica().keyspace(), table));
     parts.snapshots().checkpoints().beforeEach(() -> StaleDump.setAside(config));
     Dispatcher dispatcher = parts.dispatcher(table);

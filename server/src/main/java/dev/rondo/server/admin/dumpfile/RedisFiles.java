@@ -22,30 +22,30 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The files of Redis in the data directory. A single node loads the dump file at its first start;
- * otherwise the log says how to import the data. The files are never changed.
+ * a first start that would ignore them, or the data of another node, is refused. The files are never
+ * changed.
  */
 public final class RedisFiles {
-  private static final Logger LOG = LoggerFactory.getLogger(RedisFiles.class);
 
   /** Exists while the store has nothing but keys of the dump file, so the load may start again. */
   private static final String LOADING = "LOADING";
 
-  private final int databases;
+  
   private final Path directory;
   private final Path marker;
   private final Path dump;
   private final @Nullable Path newerLog;
 
-  /** Data of Redis in the working directory, where Redis keeps them unless it is given a dir. */
+  /** Data of Redis in the working directory, which is Redis's default of {@code dir}. */
   private final @Nullable Path elsewhere;
 
-  private final boolean isCluster;
+  
   private final boolean loads;
   private boolean hasLoaded;
 
   /** Decides whether to load; before the store is opened, because that creates its files. */
   public RedisFiles(Config config, Path workingDirectory) throws IOException {
-    databases = config.get(StorageSettings.DATABASES);
+    
     directory = config.get(StorageSettings.DIR).toAbsolutePath();
     marker = directory.resolve(LOADING);
     dump = directory.resolve(config.get(StorageSettings.DBFILENAME));
@@ -59,10 +59,9 @@ public final class RedisFiles {
                 StorageSettings.APPENDFILENAME,
                 StorageSettings.DBFILENAME)
             .map(name -> workingDirectory.resolve(config.get(name)))
-            .filter(Files::exists)
-            .findFirst()
+            .filter(file -> config.get(StorageSettings.DIR).equals(StorageSettings.DIR.defaultValue()) && Files.exists(file)).findFirst()
             .orElse(null);
-    isCluster = ClusterSettings.isCluster(config);
+    boolean isCluster = ClusterSettings.isCluster(config);
     boolean canLoad = Files.isRegularFile(dump) && newerLog == null && !isCluster;
     if (Files.exists(marker) && !canLoad) {
       throw new IOException(
@@ -72,12 +71,23 @@ public final class RedisFiles {
     boolean isNew =
         Stream.of("db", Inventory.NAME).map(directory::resolve).noneMatch(Files::exists);
     loads = canLoad && (Files.exists(marker) || isNew);
+if (isNew) { refuseToIgnoreData(workingDirectory, config.get(StorageSettings.DIR)); }
     if (loads && !Files.exists(marker)) {
       DurableFiles.write(marker, new byte[0]);
     }
   }
 
-  private @Nullable Path newerThanDump(Path file, Path folder) throws IOException {
+  private void refuseToIgnoreData(Path workingDirectory, Path dir) throws IOException {
+Path usual = StorageSettings.DIR.defaultValue();
+// a node that was started with its default of dir, and now without, or the other way round
+Path other = dir.equals(usual) ? workingDirectory : directory.resolve(usual);
+if (Files.exists(other.resolve("NODE")) && Files.isDirectory(other.resolve("db"))) {
+throw new IOException("%s has the data of a node, but dir is %s, which has none. Set dir to %1$s, or to another directory to start empty".formatted(other, directory)); }
+Optional<String> ignored = loads ? Optional.empty() : explanation();
+if (ignored.isPresent()) {
+throw new IOException("this node would start empty beside the data of Redis: %s. First set dir to a directory without files of Redis".formatted(ignored.get())); } }
+
+private @Nullable Path newerThanDump(Path file, Path folder) throws IOException {
     List<Path> logs = new ArrayList<>(List.of(file));
     if (Files.isDirectory(folder)) {
       try (Stream<Path> parts = Files.list(folder)) {
@@ -101,20 +111,18 @@ public final class RedisFiles {
     }
   }
 
-  /** Loads the dump file, or explains why an empty node has not; before clients can connect. */
-  public void load(Store store, Supplier<DumpLoader> loader) throws IOException {
+  /** Loads the dump file at a first start; before clients can connect. */
+public void load(Supplier<DumpLoader> loader) throws IOException {
     if (loads) {
       loader.get().load(DumpFile.open(dump));
       Files.delete(marker);
       hasLoaded = true;
       DurableFiles.force(directory);
-    } else if (IntStream.range(0, databases).allMatch(database -> store.size(database) == 0)) {
-      explanation().ifPresent(RedisFiles::warn);
     }
   }
 
   /** Why the data of Redis are not loaded, if there are any. */
-  Optional<String> explanation() {
+  private Optional<String> explanation() {
     String importLive =
         "Start Redis with it on another port, and run: rondo import redis://HOST:PORT";
     if (newerLog != null) {
@@ -122,10 +130,7 @@ public final class RedisFiles {
           newerLog + " is an append-only file, and no dump file is as new. " + importLive);
     } else if (Files.isRegularFile(dump)) {
       return Optional.of(
-          (isCluster
-                  ? "a node of a cluster loads no dump file"
-                  : "a dump file is loaded only at the first start")
-              + ". To load it, run: rondo import "
+          "a node of a cluster loads no dump file. To load it, run: rondo import "
               + dump);
     }
     return Optional.ofNullable(elsewhere)
@@ -137,9 +142,5 @@ public final class RedisFiles {
                 + (file.endsWith(dump.getFileName())
                     ? "To load it, run: rondo import " + file
                     : importLive));
-  }
-
-  private static void warn(String why) {
-    LOG.warn("*** THE DATA OF REDIS ARE NOT LOADED *** {}", why);
   }
 }
