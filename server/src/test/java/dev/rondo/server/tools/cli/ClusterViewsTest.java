@@ -226,11 +226,9 @@ class ClusterViewsTest {
 
   /** A cluster in which the one live node stands for some of the three replicas of each key. */
   private void answerBackups(int liveReplicas) {
-    String live =
-        shardNode(server.getLocalPort(), "online").replace(bulk("::1"), bulk("127.0.0.1"));
-    String nodes = live.repeat(liveReplicas) + shardNode(1, "fail").repeat(3 - liveReplicas);
-    String range = shard("*2\r\n:0\r\n:16383\r\n", nodes).replace("nodes\r\n*2", "nodes\r\n*3");
-    answers.put("CLUSTER RANGES", "*1\r\n" + range);
+    List<String> replicas = List.of("b", liveReplicas > 1 ? "b" : "c", "d");
+Map<String, String> centres = Map.of("b", "", "c", "", "d", "");
+answers.put("BACKUP RING", bulk(Json.of(new BackupRing("b", 0, List.of(replicas), centres, List.of(), true))));
     answers.put("INFO cluster", bulk("# Cluster\r\ncluster_enabled:1\r\n"));
     for (String step : List.of("PREPARE", "STEP HOLD", "STEP CUT", "COMMIT", "COMMIT KEEP 2")) {
       answers.put("BACKUP " + step, "+OK\r\n");
@@ -286,9 +284,7 @@ assertThat(requests).noneMatch(request -> request.matches(".*(WRITE|KEEP).*")); 
   @Test
   void aKeyIsComparedOnItsReplicas() {
     answers.put("INFO cluster", bulk("# Cluster\r\ncluster_enabled:1\r\n"));
-    answers.put("CLUSTER RANGES", "-ERR unknown subcommand 'RANGES'. Try CLUSTER HELP.\r\n");
-    answers.put(
-        "CLUSTER SHARDS",
+    answers.put("CLUSTER RANGES",
         "*1\r\n"
             + shard(
                     "*2\r\n:0\r\n:16383\r\n",
