@@ -12,10 +12,12 @@ x-node: &node
   pull_policy: never
   environment:
     RONDO_SEEDS: node1:6379,node2:6379,node3:6379
-    RONDO_CLUSTER_BOOTSTRAP_QUORUM: "yes"
+    RONDO_CLUSTER_SECRET_FILE: /run/secret/cluster
     RONDO_PROTECTED_MODE: "no"
     RONDO_SENTINEL_PORT: "26379"
     RONDO_NODE_MEMORY: 1gb
+  depends_on:
+    secret: {condition: service_completed_successfully}
   healthcheck:
     test: [CMD, rondo, ping]
     interval: 60s
@@ -26,24 +28,31 @@ x-node: &node
     nofile: 65536
 
 services:
-  # builds the image for all three: builds of one tag at the same time collide
-  node1:
-    <<: *node
+  # Creates the cluster's secret once. It also builds the image for all: builds of one tag at the
+  # same time collide.
+  secret:
+    image: rondo:0.4.0
+    pull_policy: never
     build:
       context: ../target
       dockerfile: ../deploy/Dockerfile
+    entrypoint: [sh, -c, "test -s cluster || head -c 32 /dev/urandom | base64 >cluster"]
+    volumes: ["secret:/var/lib/rondo"]
+  node1:
+    <<: *node
     ports: ["127.0.0.1:7001:6379"]
-    volumes: ["data1:/var/lib/rondo"]
+    volumes: ["data1:/var/lib/rondo", "secret:/run/secret:ro"]
   node2:
     <<: *node
     ports: ["127.0.0.1:7002:6379"]
-    volumes: ["data2:/var/lib/rondo"]
+    volumes: ["data2:/var/lib/rondo", "secret:/run/secret:ro"]
   node3:
     <<: *node
     ports: ["127.0.0.1:7003:6379"]
-    volumes: ["data3:/var/lib/rondo"]
+    volumes: ["data3:/var/lib/rondo", "secret:/run/secret:ro"]
 
 volumes:
+  secret:
   data1:
   data2:
   data3:

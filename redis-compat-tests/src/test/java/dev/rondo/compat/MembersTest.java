@@ -100,34 +100,17 @@ class MembersTest {
   }
 
   @Test
-  void withoutASecretOnlyThePasswordAdmitsANewNode() {
-    String seed = seeds("127.0.0.1", 1);
-    RondoProcess first = start(0, seed, "--requirepass", "right");
-    try (RawClient admin = first.connect()) {
-      admin.call("AUTH", "right");
+  void onlyTheSecretAdmitsANewNode() {
+String seed = seeds("127.0.0.1", 1);
+RondoProcess first = start(0, seed, "--requirepass", "right");
+try (RawClient admin = first.connect()) { admin.call("AUTH", "right");
+RondoProcess stranger = start(1, seed, "--requirepass", "right", "--cluster-secret", "another");
+awaitLog(stranger, "the cluster's secret is different");
+assertThat(admin.call("CLUSTER", "MEMBERS").children()).hasSize(1);
+dismiss(stranger);
 
-      RondoProcess stranger = start(1, seed);
-      await(() ->
-          stranger.outputTail(LOG_BYTES).contains("needs the same password")
-              || upNodes(admin) == 2);
-      assertThat(admin.call("CLUSTER", "MEMBERS").children()).hasSize(1);
-      dismiss(stranger);
-
-      RondoProcess second = start(2, seed, "--requirepass", "right");
-      await(() -> upNodes(admin) == 2);
-      awaitLog(first, "cluster-secret is not set");
-
-      admin.call("ACL", "SETUSER", "default", "off");
-      RondoProcess late = start(3, seed, "--requirepass", "right");
-      awaitLog(late, "needs cluster-secret or tls-cluster");
-      dismiss(late);
-
-      second.stop();
-      await(() -> upNodes(admin) == 1);
-      second.restart();
-      await(() -> upNodes(admin) == 2);
-    }
-  }
+start(2, seed, "--requirepass", "right");
+await(() -> upNodes(admin) == 2); } }
 
   @Test
   void seedsWhoseNamesResolveLateFoundOneCluster(@TempDir Path directory) throws IOException {

@@ -207,7 +207,7 @@ public final class SharedUsers implements Users.Journal, Sharing {
 
   private User decode(String name, String rules) {
     try {
-      return users.made(name, Rules.words(rules), CommandNames.ANY);
+      return users.stored(name, Rules.words(rules));
     } catch (RuleException e) {
       LOG.error(
           "user {} may do nothing here: this version does not understand its rule {}",

@@ -50,6 +50,7 @@ public final class Users {
 
   private final Map<String, Account> accounts = new ConcurrentSkipListMap<>();
   private final Account defaultAccount;
+private volatile @Nullable String whyDefaultStaysOpen;
   private final Supplier<String> requiredPassword;
   private final BooleanSupplier allChannels;
   private volatile Listener listener = Listener.NONE;
@@ -126,11 +127,21 @@ public final class Users {
 
   /** Whether any client may do everything, without a password. */
   public boolean protectsNothing() {
-    return defaultAccount.needsNoPassword() && defaultAccount.isUnrestricted();
+    return isOpen(defaultAccount);
   }
 
   /** All users in the order of their names. */
-  public List<User> all() {
+  /** From now on, refuses to give {@code default} a password or to take rights from it. */
+public void keepDefaultOpen(String reason) { whyDefaultStaysOpen = reason; }
+
+private User allowed(User user, List<String> rules) throws RuleException {
+String reason = whyDefaultStaysOpen;
+if (reason != null && user.name().equals(User.DEFAULT) && !isOpen(new Account(user))) { throw new RuleException(rules.isEmpty() ? "" : rules.getLast(), reason); }
+return user; }
+
+private static boolean isOpen(Account account) { return account.needsNoPassword() && account.isUnrestricted(); }
+
+public List<User> all() {
     return accounts.values().stream().map(Account::user).toList();
   }
 
@@ -193,17 +204,20 @@ public final class Users {
       throws RuleException {
     Account account = accounts.get(name);
     User before = account == null ? created(name) : account.user();
-    User after = UserEditor.edit(before, rules, names, allChannels.getAsBoolean());
+    User after = allowed(UserEditor.edit(before, rules, names, allChannels.getAsBoolean()), rules);
     record(name, after, Rules.joined(rules));
     put(after);
   }
 
   /** Creates a new user from rules. */
   User made(String name, List<String> rules, CommandNames names) throws RuleException {
-    return UserEditor.edit(created(name), rules, names, allChannels.getAsBoolean());
+    return allowed(UserEditor.edit(created(name), rules, names, allChannels.getAsBoolean()), rules);
   }
 
-  private User created(String name) {
+  /** A user as the cluster has stored it, which this node must follow. */
+User stored(String name, List<String> rules) throws RuleException { return UserEditor.edit(created(name), rules, CommandNames.ANY, allChannels.getAsBoolean()); }
+
+private User created(String name) {
     return User.created(name, allChannels.getAsBoolean());
   }
 

@@ -113,9 +113,7 @@ public final class ClusterSettings {
               "cluster-secret",
               text(),
               "",
-              "Shared secret that authenticates the nodes. Nodes with a different secret are"
-                  + " rejected.")
-          .secret();
+              "Shared secret that authenticates the nodes. It is required unless the cluster bus" + " listens only on loopback, and clients need no password or certificate.").secret().fileOnly();
 
   public static final Setting<String> PREVIOUS_SECRET =
       fixed(
@@ -123,8 +121,7 @@ public final class ClusterSettings {
               text(),
               "",
               "The old secret, which stays valid while cluster-secret is rotated. Use the"
-                  + " word none if the cluster had no secret.")
-          .secret();
+                  + " word none if the cluster had no secret.").secret().fileOnly();
 
   public static final Setting<Integer> REPLICAS =
       fixed(
@@ -466,8 +463,7 @@ public final class ClusterSettings {
         : List.of(config.get(SECRET), previous.equals("none") ? "" : previous);
   }
 
-  /** Whether other nodes must prove a secret. */
-  public static boolean requiresSecret(Config config) {
-    return !secrets(config).contains("");
+  /** Whether this is a member of a cluster that admits other nodes without a secret. */
+public static boolean isBusOpen(Config config) { return isCluster(config) && secrets(config).contains("");
   }
 }

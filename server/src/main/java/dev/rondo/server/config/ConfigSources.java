@@ -44,7 +44,10 @@ public record ConfigSources(Map<String, String> environment, List<String> flags)
     return new Config(values, file == null ? null : file.path());
   }
 
-  /** The value of a variable, unless it is missing or Kubernetes has set it for a service. */
+  /** The password that a node would take from its environment; empty for none. */
+public static String password(Map<String, String> environment) { return Environment.secret(environment, "RONDO_REQUIREPASS"); }
+
+/** The value of a variable, unless it is missing or Kubernetes has set it for a service. */
   public static Optional<String> variable(Map<String, String> environment, String name) {
     return Optional.ofNullable(environment.get(name))
         .filter(value -> Environment.isSetting(name, value));

@@ -1,4 +1,6 @@
 package dev.rondo.server.config;
+import java.nio.file.Files;
+import java.io.IOException;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 record Environment(@Nullable Path file, List<Assignment> assignments) {
   static final String PREFIX = "RONDO_";
   private static final String CONFIG = PREFIX + "CONFIG";
+private static final String OF_FILE = "_FILE";
 
   /** Variables of the scripts and of the backup timer, which may share a node's environment. */
   private static final Set<String> OF_SCRIPTS =
@@ -52,7 +55,7 @@ record Environment(@Nullable Path file, List<Assignment> assignments) {
         new TreeMap<>(variables)
             .entrySet().stream()
                 .filter(variable -> isSetting(variable.getKey(), variable.getValue()))
-                .map(variable -> assignment(variable.getKey(), variable.getValue()))
+                .map(variable -> assignment(variable.getKey(), variables))
                 .toList();
     return new Environment(file == null || file.isEmpty() ? null : Path.of(file), assignments);
   }
@@ -65,8 +68,27 @@ record Environment(@Nullable Path file, List<Assignment> assignments) {
         && !(name.endsWith("_PORT") && SERVICE_LINK_VALUE.matcher(value).matches());
   }
 
-  private static Assignment assignment(String variable, String value) {
-    String name = variable.substring(PREFIX.length()).toLowerCase(Locale.ROOT).replace('_', '-');
-    return new Assignment(name, List.of(value), "environment variable " + variable);
-  }
+  private static Assignment assignment(String variable, Map<String, String> variables) {
+String plain = variable.replaceFirst(OF_FILE + "$", "");
+String meant = Settings.find(settingOf(plain)).filter(Setting::isSecret).isPresent() ? plain : variable;
+return new Assignment(settingOf(meant), List.of(meant.equals(variable) ? variables.getOrDefault(variable, "") : secret(variables, meant)), "environment variable " + variable); }
+
+private static String settingOf(String variable) { return variable.substring(Math.min(PREFIX.length(), variable.length())).toLowerCase(Locale.ROOT).replace('_', '-'); }
+
+/**
+ * The secret in a variable, or in the file that the variable with {@code _FILE} names; empty without either.
+ *
+ * @throws ConfigException if both are set, or the file has no secret
+ */
+static String secret(Map<String, String> variables, String variable) {
+String file = variables.get(variable + OF_FILE);
+if (file == null) { return variables.getOrDefault(variable, ""); }
+String origin = "environment variable " + variable + OF_FILE;
+if (variables.containsKey(variable)) { throw ConfigException.malformed(origin + ": " + variable + " is set, too"); }
+try {
+// editors add a byte order mark and a line end
+String secret = Files.readString(Path.of(file)).replaceAll("^\\uFEFF|[\\r\\n]+\\z", "");
+if (secret.isEmpty()) { throw ConfigException.malformed(origin + ": " + file + " is empty"); }
+return secret;
+} catch (IOException e) { throw ConfigException.malformed(origin + ": cannot read " + file + " as UTF-8: " + e); } }
 }

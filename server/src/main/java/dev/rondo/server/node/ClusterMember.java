@@ -213,20 +213,8 @@ final class ClusterMember implements OtherNodes {
             self,
             addresses.bus(),
             config.get(ClusterSettings.NAME),
-            ClusterSettings.secrets(config).stream().map(ClusterSecret::new).toList(),
-            ClusterSettings.requiresSecret(config)
-                ? PeerAdmission.BY_SECRET
-                : new PasswordAdmission(
-                    clients.users().users().defaultAccount(),
-                    this::isMember,
-                    () -> config.get(NetworkSettings.PROTECTED_MODE))),
+            ClusterSettings.secrets(config).stream().map(ClusterSecret::new).toList()),
         tls == null ? Encryption.NONE : tls.betweenNodes());
-  }
-
-  /** The saved ring is asked, too: after a start, gossip has not named any member yet. */
-  private boolean isMember(NodeId id) {
-    Topology topology = node.topology();
-    return node.members().member(id) != null || (topology != null && topology.contains(id));
   }
 
   private Node createNode(NodeId self, NodeAddresses addresses, Executor fileThread) {
@@ -481,9 +469,7 @@ final class ClusterMember implements OtherNodes {
     steps.favourRequestsInRingChanges(node, base.background());
     exchange.start();
     new ClusterWarnings(
-            config,
-            clients.users().users(),
-            sharedUsers::outdated,
+            config, sharedUsers::outdated,
             this::report,
             node::topology,
             scheduler)

@@ -48,7 +48,8 @@ public final class RondoServer {
   /** As above, with this clock as the machine's. */
   static RondoServer start(Config config, InstantSource clock) throws IOException {
 
-    RedisFiles redisFiles = new RedisFiles(config, Path.of("").toAbsolutePath());
+    OpenBus.requireHarmless(config);
+RedisFiles redisFiles = new RedisFiles(config, Path.of("").toAbsolutePath());
     RondoServer server = new RondoServer();
     try {
       server.open(config, clock, redisFiles);

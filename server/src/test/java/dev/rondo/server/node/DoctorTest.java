@@ -121,7 +121,7 @@ class DoctorTest {
     assertThat(verdict.safe()).isTrue();
     assertThat(verdict.findings())
         .extracting(Finding::finding)
-        .containsExactly("bus-without-secret", "backup-missing");
+        .containsExactly("backup-missing");
     assertThat(first.rondo("doctor", "--wait").out())
         .startsWith("Safe: any one node may fail")
         .containsPattern("rondo backup --all-nodes --keep 7 .*--port \\d+");

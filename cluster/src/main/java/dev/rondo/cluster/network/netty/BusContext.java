@@ -15,7 +15,7 @@ public final class BusContext {
   private final RandomGenerator random;
   private final LongSupplier nanoClock;
   private final RefusalLog refusals;
-  private final ExpectedPeers expected = new ExpectedPeers();
+  
   private final Map<ConnectionClass, ConnectionTraffic> traffic =
       new EnumMap<>(ConnectionClass.class);
 
@@ -69,10 +69,6 @@ public final class BusContext {
 
   LongSupplier nanoClock() {
     return nanoClock;
-  }
-
-  ExpectedPeers expected() {
-    return expected;
   }
 
   RefusalLog refusals() {

@@ -16,10 +16,7 @@ public interface Encryption {
         @Override
         public void connect(Channel channel) {}
 
-        @Override
-        public boolean isCertified(Channel channel) {
-          return false;
-        }
+        
 
         @Override
         public boolean isOptional() {
@@ -32,9 +29,6 @@ public interface Encryption {
 
   /** Encrypts a connection that this node opens. */
   void connect(Channel channel);
-
-  /** Whether the other side of a connection has presented a certificate of a trusted authority. */
-  boolean isCertified(Channel channel);
 
   /**
    * Whether nodes without encryption are served, too. After a connection has failed, the next

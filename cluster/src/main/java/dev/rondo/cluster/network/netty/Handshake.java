@@ -18,20 +18,10 @@ import org.jspecify.annotations.Nullable;
  * side WELCOME with its own proof. A proof signs both HELLOs and the sender's role with the
  * cluster's secret, so it cannot be sent back. Either side may answer REFUSED instead and close the
  * connection.
- *
- * <p>A side whose {@link PeerAdmission} demands a password answers the other's HELLO with
- * CHALLENGE, and continues after a right PASSWORD. So the accepting side shows neither its id nor a
- * proof of the password to a node that it has not admitted.
  */
 final class Handshake {
-  private static final int MIN_VERSION = 1;
+  private static final int MIN_VERSION = 3;
   private static final int MAX_VERSION = 3;
-
-  /** The first version with CHALLENGE and PASSWORD. */
-  private static final int KNOWS_PASSWORDS = 2;
-
-  /** The first version whose PROOF may have several proofs. */
-  private static final int KNOWS_ROTATION = 3;
 
   private static final int MAX_PROOFS = 16;
   private static final int PROOF_BYTES = 32;
@@ -69,11 +59,7 @@ final class Handshake {
   private byte @Nullable [] ownHello;
   private byte @Nullable [] otherHello;
   private @Nullable RemoteNode remote;
-  private boolean certified;
-  private IntPredicate isExpected = _ -> true;
-  private boolean challenged;
-  private boolean admitted;
-  private boolean provedPassword;
+  
 
   private Handshake(
       Identity self, boolean connecting, @Nullable ConnectionClass connectionClass, byte[] nonce) {
@@ -120,16 +106,6 @@ final class Handshake {
     return remote;
   }
 
-  /** Records that the other side has presented a valid certificate. */
-  void certified() {
-    certified = true;
-  }
-
-  /** Sets {@link PeerAdmission.Applicant#isExpected}, by the port that the other side announces. */
-  void expecting(IntPredicate announcedPort) {
-    isExpected = announcedPort;
-  }
-
   /** Handles the other side's next packet. */
   Step receive(Packet packet) {
     try {
@@ -137,12 +113,8 @@ final class Handshake {
         return new Refused(readRefusal(packet.body()), null);
       } else if (packet.kind() == Packet.HELLO && otherHello == null) {
         return greeted(packet.body());
-      } else if (packet.kind() == Packet.CHALLENGE && ownHello != null && !provedPassword) {
-        return provePassword(ownHello, packet.body());
-      } else if (packet.kind() == Packet.PASSWORD && otherHello != null && challenged) {
-        return checkPassword(packet.body(), otherHello);
       } else if (packet.kind() == (connecting ? Packet.WELCOME : Packet.PROOF)
-          && admitted
+          
           && ownHello != null
           && otherHello != null
           && remote != null) {
@@ -177,51 +149,7 @@ final class Handshake {
       return refuse(Reason.MALFORMED, "not the requested class of connection");
     }
     connectionClass = hello.connectionClass();
-    return demand(hello, version, body);
-  }
-
-  private Step demand(Hello hello, int version, byte[] other) {
-    Demand demand =
-        self.admission()
-            .demandOf(
-                new PeerAdmission.Applicant(
-                    hello.node(), certified, isExpected.test(hello.address().port())));
-    if (demand == Demand.NOTHING) {
-      return admit(other);
-    } else if (demand == Demand.CERTIFICATE) {
-      return refuse(
-          Reason.SECRET,
-          "no password logs in the user default, so a new node needs cluster-secret or tls-cluster");
-    } else if (demand == Demand.SECRET) {
-      return refuse(
-          Reason.SECRET,
-          "protected mode admits only seeds and nodes on the same machine; set cluster-secret or requirepass on all nodes");
-    } else if (version < KNOWS_PASSWORDS) {
-      return refuse(
-          Reason.SECRET,
-          "a new node must prove the password of the user default, which its version cannot");
-    }
-    challenged = true;
-    return new Answer(new Packet(Packet.CHALLENGE, nonce));
-  }
-
-  private Step admit(byte[] other) {
-    admitted = true;
-    challenged = false;
-    return new Answer(
-        connecting
-            ? new Packet(
-                Packet.PROOF, prove(offeredSecrets(), CONNECTING, requireNonNull(ownHello), other))
-            : hello(requireNonNull(connectionClass)));
-  }
-
-  /**
-   * The secrets to prove. An older node accepts only one proof. It has not been restarted yet, so
-   * it has the previous secret.
-   */
-  private List<ClusterSecret> offeredSecrets() {
-    List<ClusterSecret> all = self.secrets();
-    return requireNonNull(remote).version() < KNOWS_ROTATION ? List.of(all.getLast()) : all;
+    return new Answer(connecting ? new Packet(Packet.PROOF, prove(self.secrets(), CONNECTING, requireNonNull(ownHello), body)) : hello(connectionClass));
   }
 
   private static byte[] prove(List<ClusterSecret> secrets, byte[]... parts) {
@@ -244,26 +172,6 @@ final class Handshake {
       }
     }
     return null;
-  }
-
-  private Step provePassword(byte[] own, byte[] challenge) {
-    if (challenge.length != Hello.NONCE_BYTES) {
-      throw new IllegalArgumentException("a challenge of " + challenge.length + " bytes");
-    }
-    provedPassword = true;
-    byte[] role = connecting ? CONNECTING : ACCEPTING;
-    return new Answer(
-        new Packet(Packet.PASSWORD, prove(self.admission().passwords(), role, own, challenge)));
-  }
-
-  private Step checkPassword(byte[] proofs, byte[] other) {
-    byte[] role = connecting ? ACCEPTING : CONNECTING;
-    if (match(self.admission().passwords(), proofs, role, other, nonce) != null) {
-      return admit(other);
-    }
-    return refuse(
-        Reason.SECRET,
-        "without cluster-secret, a new node needs the same password of the user default (requirepass)");
   }
 
   private Step proven(byte[] proof, byte[] own, byte[] other, RemoteNode who) {

@@ -37,8 +37,8 @@ final class HandshakeHandler extends ByteToMessageDecoder {
   private final Handshake handshake;
   private final boolean connecting;
   private final int timeoutMillis;
-  private final Encryption encryption;
-  private final ExpectedPeers expected;
+  
+  
   private final Outcome outcome;
   private @Nullable Future<?> timeout;
   private boolean over;
@@ -47,8 +47,8 @@ final class HandshakeHandler extends ByteToMessageDecoder {
     this.handshake = handshake;
     this.connecting = connecting;
     this.timeoutMillis = context.limits().handshakeTimeoutMillis();
-    this.encryption = context.encryption();
-    this.expected = context.expected();
+    
+    
     this.outcome = outcome;
   }
 
@@ -66,9 +66,7 @@ final class HandshakeHandler extends ByteToMessageDecoder {
                 TimeUnit.MILLISECONDS);
     if (connecting) {
       send(ctx, handshake.opening());
-    } else {
-      handshake.expecting(port -> expected.contains(ctx.channel().remoteAddress(), port));
-    }
+    } 
   }
 
   @Override
@@ -89,9 +87,7 @@ final class HandshakeHandler extends ByteToMessageDecoder {
     int kind = in.getUnsignedByte(in.readerIndex() + 4);
     byte[] body = new byte[bodyLength(in)];
     in.skipBytes(Packet.HEADER_BYTES).readBytes(body);
-    if (encryption.isCertified(ctx.channel())) {
-      handshake.certified();
-    }
+    
     take(ctx, handshake.receive(new Packet(kind, body)));
   }
 

@@ -13,14 +13,12 @@ import java.util.List;
  * @param clusterName at most 255 bytes of UTF-8
  * @param secrets each proves that a node belongs to the cluster: the current one, and during a
  *     rotation the previous one
- * @param admission what else this node proves and demands
  */
 public record Identity(
     NodeId node,
     NodeAddress address,
     String clusterName,
-    List<ClusterSecret> secrets,
-    PeerAdmission admission) {
+    List<ClusterSecret> secrets) {
   public Identity {
     secrets = List.copyOf(secrets);
     if (clusterName.getBytes(UTF_8).length > Hello.MAX_TEXT_BYTES
@@ -29,8 +27,8 @@ public record Identity(
     }
   }
 
-  /** A node that admits others by the secret alone. */
+  /** A node with one secret. */
   public Identity(NodeId node, NodeAddress address, String clusterName, ClusterSecret secret) {
-    this(node, address, clusterName, List.of(secret), PeerAdmission.BY_SECRET);
+    this(node, address, clusterName, List.of(secret));
   }
 }

@@ -17,6 +17,5 @@ record Packet(int kind, byte[] body) {
   static final int PROOF = 2;
   static final int WELCOME = 3;
   static final int REFUSED = 4;
-  static final int CHALLENGE = 5;
-  static final int PASSWORD = 6;
+  
 }

@@ -131,7 +131,7 @@ final class HandshakeTest {
 
   @Test
   void noCommonVersionIsRefused() {
-    for (int[] range : new int[][] {{4, 9}, {0, 0}}) {
+    for (int[] range : new int[][] {{4, 9}, {1, 2}, {0, 0}}) {
       Hello hello =
           new Hello(
               range[0],
@@ -158,7 +158,7 @@ final class HandshakeTest {
 
   @Test
   void packetsOutOfTurnAreRefused() {
-    for (int kind : new int[] {0, Packet.PROOF, Packet.WELCOME, 9}) {
+    for (int kind : new int[] {0, Packet.PROOF, Packet.WELCOME, 5, 6, 9}) {
       Handshake fresh = accepting(identity(2, "c", ""));
       assertThat(reason(fresh.receive(new Packet(kind, new byte[32])))).isEqualTo(Reason.MALFORMED);
     }
@@ -209,26 +209,6 @@ final class HandshakeTest {
         .isEqualTo("b613679a0814d9ec772f95d778c35fc5ff1697c493715653c6c712144292c5ad");
   }
 
-  /** Demands the same of every node, and trusts no older seed. */
-  private record Demanding(Demand demand, List<ClusterSecret> passwords) implements PeerAdmission {
-    @Override
-    public Demand demandOf(Applicant applicant) {
-      boolean isMet =
-          (demand == Demand.CERTIFICATE && applicant.isCertified())
-              || (demand == Demand.SECRET && applicant.isExpected());
-      return isMet ? Demand.NOTHING : demand;
-    }
-  }
-
-  private static Identity demanding(long id, Demand demand, String... passwords) {
-    return new Identity(
-        new NodeId(id),
-        new NodeAddress("h" + id, (int) id),
-        "c",
-        List.of(new ClusterSecret("")),
-        new Demanding(demand, Arrays.stream(passwords).map(ClusterSecret::new).toList()));
-  }
-
   /** The kinds of all packets of a handshake, in their order. */
   private static List<Integer> packets(Handshake connecting, Handshake accepting) {
     List<Integer> kinds = new ArrayList<>();
@@ -242,117 +222,15 @@ final class HandshakeTest {
     return kinds;
   }
 
-  @Test
-  void bothSidesProveOneCommonPassword() {
-    Handshake one = connecting(demanding(1, Demand.PASSWORD, "old", "common"));
-    Handshake two = accepting(demanding(2, Demand.PASSWORD, "new", "common"));
-
-    assertThat(packets(one, two))
-        .containsExactly(HELLO, CHALLENGE, PASSWORD, HELLO, CHALLENGE, PASSWORD, PROOF, WELCOME);
-  }
-
-  @Test
-  void nodeWithoutThePasswordIsRefusedBeforeItLearnsAnId() {
-    Identity member = demanding(2, Demand.PASSWORD, "right");
-
-    for (Identity stranger : List.of(identity(1, "c", ""), demanding(1, Demand.NOTHING, "wrong"))) {
-      assertThat(packets(connecting(stranger), accepting(member)))
-          .containsExactly(HELLO, CHALLENGE, PASSWORD, REFUSED);
-      assertThat(packets(connecting(member), accepting(stranger)))
-          .containsExactly(HELLO, HELLO, CHALLENGE, PASSWORD, REFUSED);
-    }
-  }
-
-  @Test
-  void noPasswordReplacesACertificate() {
-    Identity stranger = demanding(1, Demand.NOTHING, "right");
-    Identity member = demanding(2, Demand.CERTIFICATE, "right");
-    assertThat(packets(connecting(stranger), accepting(member))).containsExactly(HELLO, REFUSED);
-
-    Handshake certified = accepting(member);
-    certified.certified();
-    assertThat(packets(connecting(stranger), certified))
-        .containsExactly(HELLO, HELLO, PROOF, WELCOME);
-  }
-
-  @Test
-  void olderNodeIsNeverChallenged() {
-    Hello older =
-        new Hello(1, 1, new NodeId(7), ConnectionClass.DATA, nonce(), "c", new NodeAddress("h", 7));
-    Packet hello = new Packet(HELLO, older.encode());
-
-    assertThat(answer(accepting(demanding(2, Demand.NOTHING, "right")).receive(hello)).kind())
-        .isEqualTo(HELLO);
-    assertThat(reason(accepting(demanding(2, Demand.PASSWORD, "right")).receive(hello)))
-        .isEqualTo(Reason.SECRET);
-  }
-
-  @Test
-  void challengeCannotBeSkippedOrReturned() {
-    Identity member = demanding(2, Demand.PASSWORD, "right");
-    Handshake one = connecting(member);
-    Packet opening = one.opening();
-    Packet hello = answer(accepting(identity(1, "c", "")).receive(opening));
-    assertThat(answer(one.receive(hello)).kind()).isEqualTo(CHALLENGE);
-    byte[] welcome =
-        new ClusterSecret("").sign("accepting".getBytes(US_ASCII), opening.body(), hello.body());
-    assertThat(reason(one.receive(new Packet(WELCOME, welcome)))).isEqualTo(Reason.MALFORMED);
-
-    Handshake two = accepting(member);
-    Packet challenge = answer(two.receive(connecting(identity(1, "c", "")).opening()));
-    assertThat(reason(two.receive(challenge))).isEqualTo(Reason.MALFORMED);
-  }
-
-  @Test
-  void proofOfAPasswordSignsRoleHelloAndChallenge() {
-    Handshake one = connecting(demanding(1, Demand.NOTHING, "right"));
-    Packet opening = one.opening();
-    byte[] challenge = nonce();
-
-    Packet proof = answer(one.receive(new Packet(5, challenge)));
-
-    assertThat(proof.kind()).isEqualTo(6);
-    assertThat(proof.body())
-        .isEqualTo(
-            new ClusterSecret("right")
-                .sign("connecting".getBytes(US_ASCII), opening.body(), challenge));
-  }
-
-  @Test
-  void certificateDoesNotReplaceThePassword() {
-    Handshake member = accepting(demanding(2, Demand.PASSWORD, "right"));
-    member.certified();
-    assertThat(packets(connecting(identity(1, "c", "")), member))
-        .containsExactly(HELLO, CHALLENGE, PASSWORD, REFUSED);
-  }
-
   @ParameterizedTest
   @CsvSource({
-    "127.0.0.1, 5, true",
-    "192.0.2.1, 1, true",
-    "192.0.2.1, 5, false",
-    "192.0.2.9, 1, false"
-  })
-  void protectedModeAdmitsLoopbackAndSeeds(String source, int announcedPort, boolean isAdmitted) {
-    ExpectedPeers expected = new ExpectedPeers();
-    expected.add(numeric("192.0.2.1", 1));
-    Handshake member = accepting(demanding(2, Demand.SECRET));
-    member.expecting(port -> expected.contains(numeric(source, 40_000), port));
-    assertThat(packets(connecting(identity(announcedPort, "c", "")), member))
-        .endsWith(isAdmitted ? WELCOME : REFUSED);
-  }
-
-  private static InetSocketAddress numeric(String host, int port) {
-    return new InetSocketAddress(NetUtil.createInetAddressFromIpAddressString(host), port);
-  }
 
   private static Identity withSecrets(int id, String secrets) {
     return new Identity(
         new NodeId(id),
         new NodeAddress("h", id),
         "c",
-        Arrays.stream(secrets.split(" ")).map(ClusterSecret::new).toList(),
-        PeerAdmission.BY_SECRET);
+        Arrays.stream(secrets.split(" ")).map(ClusterSecret::new).toList());
   }
 
   @ParameterizedTest
@@ -365,16 +243,5 @@ final class HandshakeTest {
     assertThat(
             packets(connecting(withSecrets(1, "other older")), accepting(withSecrets(2, second))))
         .endsWith(REFUSED);
-  }
-
-  @Test
-  void olderNodeGetsOnlyTheProofOfThePreviousSecret() {
-    Handshake one = connecting(withSecrets(1, "new old"));
-    byte[] opening = one.opening().body();
-    byte[] older =
-        new Hello(1, 2, new NodeId(7), ConnectionClass.BULK, nonce(), "c", new NodeAddress("h", 7))
-            .encode();
-    assertThat(answer(one.receive(new Packet(HELLO, older))).body())
-        .isEqualTo(new ClusterSecret("old").sign("connecting".getBytes(US_ASCII), opening, older));
   }
 }

@@ -181,14 +181,6 @@ final class ClusterChecks {
   }
 
   private void bus() {
-    nodesWhere(Facts::isBusOpen)
-        .ifPresent(nodes ->
-            findings.accept(
-                Check.BUS_WITHOUT_SECRET.found(
-                    "There is no cluster-secret on %s, so the port for nodes does not protect the data."
-                        .formatted(nodes),
-                    "Restart each node with the same cluster-secret and with cluster-previous-secret none, and then each without the latter.",
-                    "")));
     nodesWhere(facts -> facts.hasPreviousSecret() != null)
         .ifPresent(nodes ->
             findings.accept(

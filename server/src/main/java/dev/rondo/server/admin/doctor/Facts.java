@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param certificateExpiresMillis of the certificate that expires first; null without TLS
  * @param backupMillis when it last wrote its part of a backup; null for never
  * @param backupMaxAgeMillis {@code backup-max-age}
- * @param isBusOpen whether it admits other nodes without a secret
+ * @param isBusOpen always false; the doctor of release 0.4.0 requires the field
  * @param hasPreviousSecret null unless {@code cluster-previous-secret} is set
  * @param outdatedUsers those whose configuration on it is not in effect; null for none
  * @param minReplicas {@code min-replicas-to-write}; null if it is not in force

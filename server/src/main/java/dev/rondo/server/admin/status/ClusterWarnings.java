@@ -38,7 +38,7 @@ public final class ClusterWarnings {
   private static final int CHECKS_PER_HOUR = 3_600_000 / CHECK_MILLIS;
 
   private final Config config;
-  private final Users users;
+  
   private final Supplier<List<String>> outdatedUsers;
   private final Supplier<ClusterReport> report;
   private final Supplier<@Nullable Topology> topologies;
@@ -49,14 +49,14 @@ public final class ClusterWarnings {
 
   public ClusterWarnings(
       Config config,
-      Users users,
+      
       Supplier<List<String>> outdatedUsers,
       Supplier<ClusterReport> report,
       Supplier<@Nullable Topology> topologies,
       Scheduler scheduler) {
     this.topologies = topologies;
     this.config = config;
-    this.users = users;
+    
     this.outdatedUsers = outdatedUsers;
     this.report = report;
     this.scheduler = scheduler;
@@ -71,7 +71,7 @@ public final class ClusterWarnings {
     start();
     List<String> warnings =
         Stream.of(
-                missingSecret(), outdatedCredentials(), missingReplacement(), handoffToOtherPort())
+                 outdatedCredentials(), missingReplacement(), handoffToOtherPort())
             .flatMap(Optional::stream)
             .toList();
     checks.keySet().retainAll(warnings);
@@ -89,33 +89,6 @@ public final class ClusterWarnings {
         : Optional.of(
             "this node's configuration of the users %s is not in effect, because the cluster's last change wins. Update the file or variable, or enforce it with ACL LOAD, ACL SETUSER, ACL DELUSER or rondo config set requirepass"
                 .formatted(names));
-  }
-
-  private Optional<String> missingSecret() {
-    if (ClusterSettings.requiresSecret(config) || (users.protectsNothing() && isOnLoopback())) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        "cluster-secret is not set, or not required yet, so %s can read and write all data through the cluster port. Restart each node with the same cluster-secret and with cluster-previous-secret none, and then each without the latter"
-            .formatted(admitted()));
-  }
-
-  private boolean isOnLoopback() {
-    return config.get(NetworkSettings.BIND).stream()
-        .allMatch(host -> host.matches("-?(127\\.[0-9.]+|::1|localhost)"));
-  }
-
-  private String admitted() {
-    User user = users.defaultAccount().user();
-    if (users.defaultAccount().needsNoPassword()) {
-      return config.get(NetworkSettings.PROTECTED_MODE)
-          ? "a program that runs on a node's machine or knows the id of a member"
-          : "any program";
-    }
-    boolean hasPassword = user.enabled() && !user.passwords().isEmpty();
-    return hasPassword || config.get(TlsSettings.CLUSTER) == TlsSettings.BetweenNodes.NO
-        ? "a program that knows the id of a member"
-        : "any client with a certificate";
   }
 
   /** redis-py takes only the host from MOVING. */

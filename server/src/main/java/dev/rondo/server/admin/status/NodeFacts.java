@@ -124,7 +124,7 @@ public final class NodeFacts implements Supplier<Facts> {
         certificateExpiresMillis(),
         parts.lastBackup().millis(),
         TimeUnit.SECONDS.toMillis(config.get(StorageSettings.BACKUP_MAX_AGE)),
-        ClusterSettings.isCluster(config) && !ClusterSettings.requiresSecret(config),
+        false,
         isRotatingSecret() ? true : null,
         Optional.of(parts.outdatedUsers().get()).filter(names -> !names.isEmpty()).orElse(null),
         unlessZero(StorageSettings.minReplicas(config)),

@@ -1,4 +1,5 @@
 package dev.rondo.server.command.access;
+import dev.rondo.server.acl.User;
 
 import dev.rondo.server.acl.AccessLog;
 import dev.rondo.server.acl.CommandNames;
@@ -25,7 +26,9 @@ public final class UsersConfig {
   /** Settings are Unicode text, but user names and rules have one character per byte. */
   private static final Charset BYTES = StandardCharsets.ISO_8859_1;
 
-  /** The other nodes, which have the same users. */
+  private static final String NEEDS_SECRET = "restart all nodes with the same cluster-secret before you restrict the user default";
+
+/** The other nodes, which have the same users. */
   public interface Others {
     /** Shares changes of users. */
     Sharing users();
@@ -50,7 +53,21 @@ public final class UsersConfig {
     this.log = new AccessLog(clock, () -> config.get(NetworkSettings.ACLLOG_MAX_LEN));
   }
 
-  public Users users() {
+  /**
+ * Whether the user {@code default} needs a password, or lacks any right.
+ *
+ * @param storedRules those that the cluster has for it; null for none
+ * @throws ConfigException when the users cannot be read
+ */
+public static boolean restrictsDefault(Config config, @Nullable String storedRules) {
+UsersConfig trial = new UsersConfig(config, InstantSource.system());
+trial.read(CommandNames.ANY);
+if (!trial.users.protectsNothing() || storedRules == null) { return !trial.users.protectsNothing(); }
+try { trial.users.load(List.of(User.DEFAULT + " " + storedRules), CommandNames.ANY); } catch (RuleException unknownRule) { return true; // such a user may do nothing
+}
+return !trial.users.protectsNothing(); }
+
+public Users users() {
     return users;
   }
 
@@ -69,8 +86,10 @@ public final class UsersConfig {
    * @throws ConfigException when the users cannot be read
    */
   public void start(CommandTable table, Sessions sessions, Others others) {
-    load(table.namesForRules());
-    others.restoreUsers();
+    read(table.namesForRules());
+if (file == null) { config.onRewrite(NetworkSettings.USER, () -> users.configLines().stream().map(UsersConfig::text).toList()); config.afterRewrite(this::rewritten); }
+others.restoreUsers();
+if (ClusterSettings.isBusOpen(config)) { keepDefaultOpen(); }
     users.listener(new LostAccess(sessions, table));
     if (!ClusterSettings.isCluster(
         config)) { // otherwise it changes all nodes, once CONFIG SET has succeeded
@@ -78,13 +97,17 @@ public final class UsersConfig {
     }
   }
 
-  /**
-   * Reads the users from the config file or from the ACL file, and registers them for CONFIG
-   * REWRITE.
+  /** A password would protect nothing, because the cluster bus admits every local program. */
+private void keepDefaultOpen() {
+users.keepDefaultOpen(NEEDS_SECRET);
+config.onChange(NetworkSettings.REQUIREPASS, password -> { if (!password.isEmpty()) { throw ConfigException.rejected(NetworkSettings.REQUIREPASS.name(), NEEDS_SECRET); } }); }
+
+/**
+ * Reads the users from the config file or from the ACL file.
    *
    * @throws ConfigException when they cannot be read
    */
-  private void load(CommandNames names) {
+  private void read(CommandNames names) {
     List<String> lines = config.get(NetworkSettings.USER);
     if (file == null) {
       try {
@@ -93,9 +116,6 @@ public final class UsersConfig {
         throw ConfigException.unusable(
             NetworkSettings.USER, text("'%s': %s".formatted(e.rule(), e.reason())));
       }
-      config.onRewrite(
-          NetworkSettings.USER, () -> users.configLines().stream().map(UsersConfig::text).toList());
-      config.afterRewrite(this::rewritten);
       return;
     }
     if (!lines.isEmpty()) {

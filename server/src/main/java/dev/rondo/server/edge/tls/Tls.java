@@ -313,13 +313,6 @@ public final class Tls implements AutoCloseable {
       encrypt(channel, contexts.toNodes());
     }
 
-    /** Both contexts for nodes demand a certificate. */
-    @Override
-    public boolean isCertified(Channel channel) {
-      SslHandler handler = channel.pipeline().get(SslHandler.class);
-      return handler != null && handler.handshakeFuture().isSuccess();
-    }
-
     @Override
     public boolean isOptional() {
       return optional;

@@ -67,8 +67,8 @@ final class NodeOptions {
   @Option(
       names = "--password",
       paramLabel = "PASSWORD",
-      description = "Password of the user. Default: RONDO_REQUIREPASS, or none")
-  private String password = System.getenv().getOrDefault("RONDO_REQUIREPASS", "");
+      description = "Password of the user. Default: RONDO_REQUIREPASS or RONDO_REQUIREPASS_FILE, or none")
+private @Nullable String password;
 
   @Option(names = "--tls", description = "Connects with TLS.")
   private boolean tls;
@@ -207,7 +207,8 @@ final class NodeOptions {
                 TlsContexts.client(authorities, certificate, key),
                 verifiesHostname || authorities == null)
             : null;
-    return new ServerAddress(host, port, user, password, encryption, (int) timeout.toMillis());
+    String secret = password == null ? ConfigSources.password(System.getenv()) : password;
+return new ServerAddress(host, port, user, secret, encryption, (int) timeout.toMillis());
   }
 
   /** The exception for an unexpected reply. */

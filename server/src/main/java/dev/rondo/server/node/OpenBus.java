@@ -1,0 +1,52 @@
+package dev.rondo.server.node;
+
+import dev.rondo.server.acl.User;
+import dev.rondo.server.command.access.UsersConfig;
+import dev.rondo.server.config.ClusterSettings;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.ConfigException;
+import dev.rondo.server.config.StorageSettings;
+import dev.rondo.server.config.TlsSettings;
+import dev.rondo.server.edge.net.NodeAddresses;
+import dev.rondo.server.metadata.Item;
+import dev.rondo.server.metadata.MetadataFiles;
+import dev.rondo.server.metadata.Namespace;
+import java.net.BindException;
+
+/**
+ * The rule for a cluster bus without a secret. Whoever reaches it can read and write all data, so it
+ * is allowed only where every program that reaches it could do the same as a client.
+ */
+final class OpenBus {
+  private OpenBus() {}
+
+  /**
+   * Checks a node before it changes any file.
+   *
+   * @throws ConfigException if it needs a secret
+   */
+  static void requireHarmless(Config config) throws BindException {
+    if (!ClusterSettings.isBusOpen(config)) {
+      return;
+    }
+    if (!NodeAddresses.of(config).isBusOnLoopback()) {
+      throw needsSecret("the cluster bus listens on more than loopback");
+    }
+    if (config.get(TlsSettings.PORT) != 0
+        && config.get(TlsSettings.AUTH_CLIENTS) == TlsSettings.ClientCertificates.YES) {
+      throw needsSecret("clients need a certificate");
+    }
+    Item stored =
+        new MetadataFiles(config.get(StorageSettings.DIR)).load().in(Namespace.USERS).get(User.DEFAULT);
+    if (UsersConfig.restrictsDefault(config, stored == null ? null : stored.text())) {
+      throw needsSecret("clients need a password");
+    }
+  }
+
+  private static ConfigException needsSecret(String reason) {
+    return ConfigException.unusable(
+        ClusterSettings.SECRET,
+        "it is required, because %s. Give all nodes the same one, without cluster-previous-secret none"
+            .formatted(reason));
+  }
+}
