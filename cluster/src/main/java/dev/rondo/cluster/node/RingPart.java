@@ -65,9 +65,7 @@ final class RingPart {
                     new ReplicaClient(node.state, node.local, node.requests, node.timers),
                     world.hints(),
                     node.timers,
-                    settings.requests().requestTimeoutMillis()),
-                data.keyspace,
-                world.scheduler(),
+                    settings.requests().requestTimeoutMillis()), world.scheduler(),
                 world.mergeFile(),
                 settings.databases(),
                 node.clocks::isAgreedHere,
@@ -98,7 +96,7 @@ final class RingPart {
             plans,
             world.clock()::millis);
     NodeRemoval removal = new NodeRemoval(membership, rings, plans, driver, world.hints());
-    this.admin = new RingAdmin(membership, rings, plans, removal);
+    this.admin = new RingAdmin(membership, rings, plans, removal, node.admission);
     MemberLifecycle lifecycle =
         new MemberLifecycle(
             settings.catchUpMillis() * NANOS_PER_MILLI,

@@ -40,12 +40,7 @@ public final class ClusterSettings {
 
   public static final Setting<Boolean> BOOTSTRAP_QUORUM =
       fixed(
-          "cluster-bootstrap-quorum",
-          yesNo(),
-          false,
-          "Whether a seed that has no ring waits for a majority of the seeds before it"
-              + " bootstraps a cluster. With no, it bootstraps a provisional cluster after ten"
-              + " seconds.");
+          "cluster-bootstrap-quorum", yesNo(), true, "Whether a seed that has no ring waits for a majority of the seeds before it" + " bootstraps a cluster. With no, it does so alone after ten seconds, also if it has only" + " lost its disk.");
 
   public static final Setting<Integer> BUS_PORT =
       fixed(

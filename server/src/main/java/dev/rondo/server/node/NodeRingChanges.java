@@ -31,8 +31,9 @@ record NodeRingChanges(Node node, NodeDoctor doctor) implements RingChanges {
     node.admin().reweigh(weighed, weight, doctor.headroom(true));
   }
 
-  @Override
-  public void cancel() {
+  @Override public void merge(NodeId cluster) { node.admin().merge(cluster); }
+
+@Override public void cancel() {
     node.admin().cancelPlan();
   }
 

@@ -131,11 +131,7 @@ public final class ClusterRouting implements CommandRouting, Batching {
       @Nullable TransactionState queue,
       Session session,
       Consistency chosen) {
-    // a provisional cluster would refuse the higher level
-    Consistency consistency =
-        peers.state().isProvisional()
-            ? chosen
-            : timedOut.levelsOf(command, session.database(), chosen);
+    Consistency consistency = timedOut.levelsOf(command, session.database(), chosen);
     RoutedCall call = new RoutedCall(dispatcher, command, session, consistency);
     if (queue != null) {
       call = new RoutedTransaction(call, queue, router.forwardedCommands());

@@ -274,13 +274,11 @@ final class AdmissionSimulationTest {
         simulation -> {
           SimCluster cluster = serving(simulation);
           SimMember other = cluster.wipe(cluster.member(2));
-          cluster.network.isolate(List.of(other.machine));
-          other.start();
+          cluster.network.isolate(List.of(other.machine)); cluster.needsSeedMajority = false; other.start();
           simulation.runUntil("it has a cluster of its own", LIMIT, other::isServing);
           assertThat(cluster.ask(other, "FLUSHALL").text()).isEqualTo("OK");
           other.crash();
-          cluster.endFaults();
-          cluster.replace(cluster.member(0), cluster.member(2), other);
+          cluster.endFaults(); cluster.merge(other, cluster.member(0)); cluster.replace(cluster.member(0), cluster.member(2), other);
           cluster.heal();
 
           for (SimMember member : cluster.present()) {

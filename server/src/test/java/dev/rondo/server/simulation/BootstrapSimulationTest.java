@@ -1,4 +1,10 @@
 package dev.rondo.server.simulation;
+import dev.rondo.cluster.placement.ring.RingCodec;
+import dev.rondo.cluster.placement.ring.Ring;
+import dev.rondo.cluster.ClusterVersion;
+import dev.rondo.cluster.NodeId;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,8 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Seeds that start without a ring, and clusters that meet. A seed that lost its disk replaces no
- * ring, its deletions survive, and clusters that meet keep their data.
+ * Seeds that start without a ring, and clusters that meet. A seed that lost its disk replaces no ring, contact merges no clusters that have data, and those that an operator merges keep theirs.
  */
 final class BootstrapSimulationTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -25,16 +30,14 @@ final class BootstrapSimulationTest {
     return SimCluster.of(simulation, nodes).seeds(seeds).fixedShares().build();
   }
 
-  private static ClusterIdentity identity(SimMember member) {
+  private static SimCluster withoutBootstrapQuorum(Simulation simulation, int nodes, int seeds) { SimCluster cluster = withSeeds(simulation, nodes, seeds); cluster.needsSeedMajority = false; return cluster; }
+
+private static ClusterIdentity identity(SimMember member) {
     return member.node().ring().identity();
   }
 
   private static String reply(SimCluster cluster, SimMember at, String line) {
     return cluster.ask(at, Level.Named.QUORUM, List.of(line.split("; "))).text();
-  }
-
-  private static String serial(SimCluster cluster, SimMember at, String line) {
-    return cluster.ask(at, Level.Named.SERIAL, List.of(line)).text();
   }
 
   /** Starts nodes that reach only each other, and waits until they serve. */
@@ -47,12 +50,12 @@ final class BootstrapSimulationTest {
   }
 
   @Test
-  void withTheSettingASeedWaitsForAMajorityOfTheSeeds() {
+  void aSeedWaitsForAMajorityOfTheSeeds() {
     Seeds.run(
         Seeds.count(1),
         simulation -> {
           SimCluster cluster = withSeeds(simulation, 4, 3);
-          cluster.needsSeedMajority = true;
+          
           cluster.member(0).start();
           cluster.member(3).start(); // no seed, so it does not count
           simulation.runFor(Duration.ofSeconds(30));
@@ -64,119 +67,89 @@ final class BootstrapSimulationTest {
         });
   }
 
-  @Test
-  void loneSeedRefusesSerialUntilAMajorityHasJoined() {
-    Seeds.run(
-        Seeds.count(1),
-        simulation -> {
-          SimCluster cluster = withSeeds(simulation, 3, 3);
-          SimMember first = cluster.member(0);
-          startApart(cluster, List.of(first));
-          assertThat(reply(cluster, first, "SET a 1")).isEqualTo("OK");
-          assertThat(reply(cluster, first, "DEL b")).isEqualTo("0");
-          for (String line : List.of("SET lock 1 NX", "GET a", "MSET a 1 b 2")) {
-            assertThat(serial(cluster, first, line)).startsWith("CLUSTERDOWN SERIAL is refused");
-          }
+  @Test void wipedSeedServesNoKeysWhileItIsCutOff() { Seeds.run(Seeds.count(1, 3), simulation -> {
+SimCluster cluster = withSeeds(simulation, 3, 3); cluster.heal();
+reply(cluster, cluster.member(0), "SET lock held");
+SimMember empty = cluster.wipe(cluster.member(2));
+cluster.network.isolate(List.of(empty.machine)); empty.start();
+simulation.runFor(Duration.ofSeconds(45));
 
-          cluster.heal();
-          assertThat(cluster.members).noneMatch(member -> identity(member).isProvisional());
-          assertThat(serial(cluster, first, "SET lock 1 NX")).isEqualTo("OK");
-          assertThat(reply(cluster, cluster.member(2), "MGET a b")).isEqualTo("1, (nil)");
-        });
-  }
+assertThat(empty.node().ring()).isNull();
+assertThat(empty.isServing()).isFalse(); }); }
 
-  @Test
-  void wipedSeedNeitherReplacesTheRingNorUndoesItsDeletions() {
-    Seeds.run(
-        Seeds.count(2, 4),
-        simulation -> {
-          SimCluster cluster = withSeeds(simulation, 3, 3);
-          cluster.heal();
-          SimMember old = cluster.member(0);
-          ClusterIdentity identity = identity(old);
-          List<String> strings =
-              List.of(
-                  "kept", "del", "getdel", "expire", "one", "two", "touched", "rewritten", "multi");
-          strings.forEach(key -> reply(cluster, old, "SET " + key + " old"));
-          List.of("visited", "reused")
-              .forEach(key -> reply(cluster, old, "HSET " + key + " user ada"));
-          SimMember empty = cluster.wipe(cluster.member(2));
+@Test void storedProvisionalClusterServesOnlyOnceAMajorityOfItsSeedsHasJoined() { Seeds.run(Seeds.count(1), simulation -> {
+SimCluster cluster = withoutBootstrapQuorum(simulation, 3, 3);
+SimMember first = cluster.member(0);
+startApart(cluster, List.of(first));
+assertThat(reply(cluster, first, "SET a 1")).isEqualTo("OK");
+Ring ring = first.node().ring();
+first.crash();
+first.disk.ring.save(RingCodec.encode(ring.with(new ClusterIdentity(first.id(), ClusterVersion.PREVIOUS, 1, true))));
+cluster.needsSeedMajority = true;
+first.start();
+simulation.runFor(Duration.ofSeconds(20));
+for (String line : List.of("SET lock 1 NX", "GET a", "MSET a 1 b 2")) { assertThat(reply(cluster, first, line)).startsWith("CLUSTERDOWN this cluster serves no keys"); }
 
-          startApart(cluster, List.of(empty));
+cluster.heal();
 
-          for (String line :
-              List.of(
-                  "FLUSHALL",
-                  "GET kept",
-                  "DEL del",
-                  "GETDEL getdel",
-                  "EXPIRE expire 0",
-                  "DEL one two touched rewritten visited",
-                  "MULTI; DEL multi; SET added new; EXEC",
-                  "DEL reused",
-                  "HSET reused seen 1")) {
-            assertThat(reply(cluster, empty, line)).doesNotContain("CLUSTERDOWN", "TIMEOUT");
-          }
-          simulation.runFor(Duration.ofSeconds(1));
-          for (String line :
-              List.of("EXPIRE touched 600", "SET rewritten new", "HSET visited seen 1")) {
-            reply(cluster, old, line);
-          }
-          cluster.network.heal();
-          simulation.runUntil("the rings have met", LIMIT, () -> identity(empty).equals(identity));
-          if (simulation.schedule().variant("donor crashes")) {
-            empty.crash(); // before it has handed anything over
-            empty.start();
-          }
-          cluster.replace(old, cluster.member(2), empty);
-          cluster.heal();
+assertThat(cluster.members).noneMatch(member -> identity(member).isProvisional());
+assertThat(reply(cluster, cluster.member(2), "MGET a b")).isEqualTo("1, (nil)"); }); }
 
-          cluster.member(1).crash(); // so that the new node's copies count
-          simulation.runFor(Duration.ofSeconds(2));
-          assertThat(reply(cluster, empty, "MGET kept added rewritten")).isEqualTo("old, new, new");
-          assertThat(reply(cluster, old, "EXISTS del getdel expire one two touched multi"))
-              .isEqualTo("0");
-          assertThat(reply(cluster, old, "HGETALL visited")).isEqualTo("seen, 1");
-          assertThat(reply(cluster, old, "HGETALL reused")).isEqualTo("seen, 1");
-          assertThat(empty.applied(new Key(0, SimCommand.bytes("kept")))).isNotNull();
-        });
-  }
+/** Two clusters, of which the first has precedence, and whose nodes come into contact. */
+private static void meet(SimCluster cluster, int size, String inFirst, String inSecond) {
+startApart(cluster, cluster.members.subList(0, 3));
+reply(cluster, cluster.member(0), inFirst);
+startApart(cluster, cluster.members.subList(3, 3 + size));
+reply(cluster, cluster.member(3), inSecond);
+cluster.simulation.runFor(Duration.ofSeconds(1));
+cluster.network.heal();
+cluster.simulation.runFor(Duration.ofSeconds(15)); }
 
-  @Test
-  void provisionalClusterLosesWhateverItsClockSaysAndKeepsItsData() {
-    Seeds.run(
-        Seeds.count(1, 3),
-        simulation -> {
-          SimCluster cluster = withSeeds(simulation, 5, 3);
-          List<SimMember> older = List.of(cluster.member(0), cluster.member(1));
-          startApart(cluster, older);
-          ClusterIdentity identity = identity(older.get(0));
-          SimMember lone = cluster.member(2);
-          lone.machine.jumpWallClock(Duration.ofDays(-1)); // so that it looks older
-          startApart(cluster, List.of(lone));
-          reply(cluster, lone, "SET b 2");
-          reply(cluster, older.get(0), "FLUSHALL"); // after that write
-          IntStream.range(0, 10).forEach(i -> reply(cluster, older.get(0), "SET a" + i + " 1"));
-          cluster.heal();
+@ParameterizedTest @CsvSource({"1, 0", "1, 3", "3, 0", "3, 3"})
+void clustersWithDataMergeOnlyAtAnOperatorsCommand(int size, int givenUp) { Seeds.run(Seeds.count(1, 3), simulation -> {
+SimCluster cluster = withoutBootstrapQuorum(simulation, 3 + size, 3 + size);
+meet(cluster, size, "SET a 1", "SET b 2");
+assertThat(reply(cluster, cluster.member(0), "MGET a b")).isEqualTo("1, (nil)");
+assertThat(reply(cluster, cluster.member(3), "MGET a b")).isEqualTo("(nil), 2");
+SimMember survivor = cluster.member(3 - givenUp);
+ClusterIdentity identity = identity(survivor);
 
-          assertThat(cluster.members).allMatch(member -> identity(member).equals(identity));
-          IntStream.range(0, 10)
-              .forEach(i -> assertThat(reply(cluster, lone, "GET a" + i)).isEqualTo("1"));
-          assertThat(reply(cluster, older.get(1), "GET b")).isEqualTo("2");
-        });
-  }
+cluster.merge(cluster.member(givenUp), survivor);
+simulation.runUntil("all have entered", LIMIT, () -> cluster.members.stream().allMatch(member -> identity(member).isSameCluster(identity)));
+cluster.heal();
 
-  @Test
-  void formerDonorThatHasYetToFollowIsAwaitedAndCannotBeForgottenWhileItRuns() {
-    Seeds.run(
-        Seeds.count(1, 3),
-        simulation -> {
-          SimCluster cluster = withSeeds(simulation, 4, 3);
+for (SimMember member : cluster.members) { assertThat(reply(cluster, member, "MGET a b")).isEqualTo("1, 2"); } }); }
+
+@ParameterizedTest @CsvSource({"GET a, SET a 1, 3", "SET a 1, GET a, 0"})
+void clusterThatNeverStoredAKeyYieldsWhateverItsAge(String inFirst, String inSecond, int used) { Seeds.run(Seeds.count(1, 3), simulation -> {
+SimCluster cluster = withoutBootstrapQuorum(simulation, 6, 6);
+meet(cluster, 3, inFirst, inSecond);
+cluster.heal();
+
+List<NodeId> founders = cluster.members.subList(used, used + 3).stream().map(SimMember::id).toList();
+for (SimMember member : cluster.members) { assertThat(identity(member).founder()).isIn(founders); assertThat(reply(cluster, member, "GET a")).isEqualTo("1"); } }); }
+
+@Test void clusterWhoseKeysAreAllPurgedDoesNotYieldAfterARestart() { Seeds.run(Seeds.count(1), simulation -> {
+SimCluster cluster = SimCluster.of(simulation, 6).seeds(6).repair(FaultInjector.REPAIR).fixedShares().build();
+cluster.needsSeedMajority = false;
+startApart(cluster, cluster.members.subList(0, 3));
+reply(cluster, cluster.member(0), "SET a 1");
+List<SimMember> emptied = cluster.members.subList(3, 6);
+startApart(cluster, emptied);
+reply(cluster, cluster.member(3), "SET b 2; DEL b");
+simulation.runUntil("the tombstone is purged", Duration.ofMinutes(3), Duration.ofSeconds(5), () -> { emptied.forEach(member -> member.node().repair().startNow()); return emptied.stream().allMatch(member -> member.rows().isEmpty()); });
+emptied.forEach(SimMember::crash); emptied.forEach(SimMember::start);
+
+cluster.network.heal();
+simulation.runFor(Duration.ofSeconds(15));
+
+assertThat(reply(cluster, cluster.member(3), "GET a")).isEqualTo(Answer.NIL); }); }
+
+@Test void formerDonorThatHasYetToFollowIsAwaitedAndCannotBeForgottenWhileItRuns() { Seeds.run( Seeds.count(1, 3), simulation -> { SimCluster cluster = withoutBootstrapQuorum(simulation, 4, 3);
           SimMember old = cluster.member(0);
           SimMember first = cluster.member(2);
           SimMember follower = cluster.member(3);
-          startApart(cluster, List.of(old, cluster.member(1)));
-          follower.runAlone(Map.of("own", "1"), _ -> {});
+          startApart(cluster, List.of(old, cluster.member(1))); reply(cluster, old, "SET used 1"); follower.runAlone(Map.of("own", "1"), _ -> {});
           cluster.network.isolate(List.of(first.machine, follower.machine));
           first.start();
           simulation.runUntil("it has a cluster of its own", LIMIT, first::isServing);
@@ -190,6 +163,7 @@ final class BootstrapSimulationTest {
 
           cluster.network.heal();
           cluster.network.cut(follower.machine, cluster.member(1).machine); // so it cannot enter
+cluster.merge(first, old);
           simulation.runUntil(
               "one has entered", LIMIT, () -> identity(first).equals(identity(old)));
           simulation.runFor(Duration.ofSeconds(3));
@@ -214,7 +188,7 @@ final class BootstrapSimulationTest {
         Seeds.count(2, 4),
         simulation -> {
           SimCluster cluster = withSeeds(simulation, 3, 3);
-          cluster.needsSeedMajority = true;
+          
           SimMember single = cluster.member(2);
           single.runAlone(Map.of("own", "1"), _ -> {});
 
@@ -252,33 +226,6 @@ final class BootstrapSimulationTest {
           cluster.heal();
           assertThat(cluster.present()).allMatch(member -> identity(member).equals(identity));
           assertThat(reply(cluster, empty, "GET a")).isEqualTo("1");
-        });
-  }
-
-  @Test
-  void aRequestDuringTheHandoverSeesADeletionOfTheProvisionalCluster() {
-    Seeds.run(
-        Seeds.count(1, 3),
-        simulation -> {
-          SimCluster cluster = withSeeds(simulation, 3, 3);
-          SimMember old = cluster.member(0);
-          SimMember lone = cluster.member(2);
-          startApart(cluster, List.of(old, cluster.member(1)));
-          reply(cluster, old, "SET a 1");
-          startApart(cluster, List.of(lone));
-          reply(cluster, lone, "DEL a");
-          // these have a lower slot, so they are handed over first
-          IntStream.range(0, 500).forEach(i -> reply(cluster, lone, "DEL {b}" + i));
-          cluster.network.heal();
-          simulation.runUntil(
-              "all know the donor",
-              LIMIT,
-              () ->
-                  cluster.members.stream()
-                      .noneMatch(each -> each.node().state().donors().isEmpty()));
-          assertThat(reply(cluster, old, "EXISTS a")).isEqualTo("0");
-          cluster.heal();
-          assertThat(reply(cluster, old, "EXISTS a")).isEqualTo("0");
         });
   }
 }

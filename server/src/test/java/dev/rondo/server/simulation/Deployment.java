@@ -26,7 +26,7 @@ record Deployment(
     Level level,
     int slowPercent,
     ShareSettings shares,
-    boolean needsSeedMajority,
+    
     boolean sharesConnections,
     PipelineOrder.Mode pipelineOrder) {
   private static final List<String> REGIONS = List.of("east", "west", "north");
@@ -78,7 +78,7 @@ record Deployment(
         level,
         simulation.randomFor("stores").nextInt(20),
         oneIn(4, simulation, "shares") ? new ShareSettings(0, 0) : ShareSettings.DEFAULT,
-        oneIn(4, simulation, "bootstrap"),
+        
         oneIn(3, simulation, "connections"),
         pipelineOrder(simulation));
   }
@@ -116,7 +116,7 @@ record Deployment(
     cluster.limitWan(wanBytesPerSecond);
     cluster.level = level;
     cluster.shares = shares;
-    cluster.needsSeedMajority = needsSeedMajority;
+    
     cluster.sharesConnections = sharesConnections;
     return cluster;
   }

@@ -57,7 +57,7 @@ final class SimCluster {
   final Set<SimMember> left = new HashSet<>();
 
   /** The setting cluster-bootstrap-quorum of the nodes that start from now on. */
-  boolean needsSeedMajority;
+  boolean needsSeedMajority = true;
 
   /** Of the nodes that start from now on. */
   ShareSettings shares;
@@ -366,7 +366,11 @@ final class SimCluster {
     left.add(lost);
   }
 
-  /** Sends commands on a new connection, and waits for the answer to the last one. */
+  /** Asks a node to move its cluster into that of another node, until it accepts that. */
+void merge(SimMember asked, SimMember target) {
+simulation.runUntil("the clusters are in contact", Duration.ofSeconds(20), () -> { try { asked.node().admin().merge(target.node().ring().identity().founder()); return true; } catch (PlanRefusedException notYet) { return false; } }); }
+
+/** Sends commands on a new connection, and waits for the answer to the last one. */
   Answer ask(SimMember at, Level level, List<String> lines) {
     CompletableFuture<Answer> answer = new CompletableFuture<>();
     at.connect(Witness.NONE, level).send(lines, answer::complete);

@@ -1,4 +1,5 @@
 package dev.rondo.storage.store;
+import java.util.stream.IntStream;
 
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
@@ -157,7 +158,13 @@ public interface Store extends MerkleStore, AutoCloseable {
   /** How many of the rows that {@link #size} counts have a TTL. */
   long sizeWithExpiry(int database);
 
-  /** The number of tombstones in a database. */
+  /**
+ * Whether this store has never had a row, and was never flushed. A member purges a row only in a settled slot, so that leaves a trace as well.
+ */
+default boolean isUnused(int databases) {
+return settledUpTo() == 0 && flushedRows().retention().isEmpty() && IntStream.range(0, databases).allMatch(db -> size(db) == 0 && tombstones(db) == 0 && flushedUpTo(db) == 0); }
+
+/** The number of tombstones in a database. */
   long tombstones(int database);
 
   /**

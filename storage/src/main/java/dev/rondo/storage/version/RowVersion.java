@@ -39,7 +39,7 @@ public final class RowVersion {
   private final long variant;
 
   /**
-   * The hybrid time of the last deletion that a provisional cluster acknowledged, because another
+   * Only earlier releases wrote it: the time of the last deletion that a provisional cluster acknowledged, because another
    * cluster may have contents that the deletion has not seen; 0 for none. A merge keeps the later.
    */
   private final long notedDeletion;
@@ -299,11 +299,6 @@ public final class RowVersion {
   /** This version with a {@linkplain VectorClock#withFloor shortened} clock. */
   public RowVersion withFloor(long number) {
     return number <= clock.floor() ? this : with(clock.withFloor(number), ballotNotes, variant);
-  }
-
-  /** This version with its latest write as its {@link #notedDeletion}. */
-  public RowVersion notingDeletion() {
-    return new RowVersion(clock, ballotNotes, variant, latest(), undo, generations, null);
   }
 
   /**

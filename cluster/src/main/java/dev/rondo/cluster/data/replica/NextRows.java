@@ -72,10 +72,7 @@ record NextRows(NewEntries entries, boolean isRetry) {
 
   private NextRow deleted(@Nullable Entry stored, Change.Effect effect) {
     boolean isDelete = effect instanceof Change.Delete;
-    if (isDelete && versioning().notesDeletions().getAsBoolean()) {
-      Entry deleted = entries.tombstone(stored == null ? StoredRow.ABSENT.entry() : stored);
-      return NextRow.changed(deleted.with(deleted.version().notingDeletion()));
-    } else if (stored == null) {
+    if (stored == null) {
       return kept(null);
     } else if (!versioning().keepsTombstones(entries.key())) {
       return NextRow.PURGED;

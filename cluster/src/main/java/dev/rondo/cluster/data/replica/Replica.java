@@ -55,7 +55,7 @@ public final class Replica {
   private final Keyspace keyspace;
   private final RowEncoding encoding = new RowEncoding(this);
   private final EventQueue eventQueue = new EventQueue();
-  private volatile BooleanSupplier notesDeletions = () -> false;
+  
   private final Map<Integer, Long> reportedFlushes = new ConcurrentHashMap<>();
   private volatile PutListener listener = PutListener.NONE;
   private volatile KeyEventListener events = KeyEventListener.NONE;
@@ -94,7 +94,7 @@ public final class Replica {
             hybridClock,
             deletions,
             pruning,
-            this::notesDeletions,
+            
             undoWindow::isOpen,
             generations);
     Supplier<KeyLocks.Age> now = () -> new KeyLocks.Age(hybridClock.next(), store.actor());
@@ -124,16 +124,6 @@ public final class Replica {
   /** From now on, rows that cannot be read are replaced by the copies of other replicas. */
   public void others(OtherCopies copies) {
     lost.others(copies);
-  }
-
-  /** Sets the test for {@link Versioning#notesDeletions}. */
-  public void notesDeletions(BooleanSupplier condition) {
-    notesDeletions = condition;
-  }
-
-  /** See {@link Versioning#notesDeletions}. */
-  public boolean notesDeletions() {
-    return notesDeletions.getAsBoolean();
   }
 
   /** Another member has reported when it last flushed a database. */

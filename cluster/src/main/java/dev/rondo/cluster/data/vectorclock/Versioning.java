@@ -15,8 +15,6 @@ import java.util.function.IntPredicate;
  * @param deletions what a deletion leaves behind
  * @param pruning when vector clocks are shortened; unused on a single node, because it depends on
  *     the time of writes
- * @param notesDeletions whether a deletion is recorded even if the key is absent, because another
- *     cluster may have it
  * @param isUndoable whether a flush of a database can be undone, so that removals are noted
  */
 public record Versioning(
@@ -24,7 +22,7 @@ public record Versioning(
     HybridClock clock,
     Deletions deletions,
     ClockPruning pruning,
-    BooleanSupplier notesDeletions,
+    
     IntPredicate isUndoable,
     GenerationRules generations) {
 
@@ -34,7 +32,7 @@ public record Versioning(
         clock,
         deletions,
         ClockPruning.DEFAULT,
-        () -> false,
+        
         _ -> false,
         new GenerationRules());
   }
@@ -72,6 +70,6 @@ public record Versioning(
     return otherActor == actor
         ? this
         : new Versioning(
-            otherActor, clock, deletions, pruning, notesDeletions, isUndoable, generations);
+            otherActor, clock, deletions, pruning,  isUndoable, generations);
   }
 }

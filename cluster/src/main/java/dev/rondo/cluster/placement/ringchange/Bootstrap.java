@@ -19,8 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Creates a cluster's first ring. A seed that reaches no majority of its seeds may have lost its
- * disk while the cluster runs on without it. So it waits, or its cluster is provisional until that
- * majority has joined; see {@code cluster/RING.md}. For one thread at a time.
+ * disk while the cluster runs on without it. So it waits for that majority, unless it is told not to; see {@code cluster/RING.md}. For one thread at a time.
  */
 public final class Bootstrap {
   private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
@@ -109,7 +108,7 @@ public final class Bootstrap {
       Ring ring =
           new TokenAllocator(self)
               .create(nodes, settings.replicas())
-              .with(new ClusterIdentity(self, view.lowestVersion(), nowMillis, !hasMajority));
+              .with(new ClusterIdentity(self, view.lowestVersion(), nowMillis, false));
       rings.propose(settings.keepsTogether() ? together(ring) : ring);
       nextReminderNanos = 0;
     }
@@ -124,7 +123,7 @@ public final class Bootstrap {
       return "No seed has sent one, and it founds none until it reaches itself at the address of a seed";
     }
     return settings.needsMajority() && !hasMajority
-        ? "No seed has sent one, and with cluster-bootstrap-quorum it bootstraps a cluster only with %d of its %d seeds"
+        ? "No seed has sent one, and it bootstraps a cluster only with %d of its %d seeds (cluster-bootstrap-quorum)"
             .formatted(seeds.size() / 2 + 1, seeds.size())
         : null;
   }
@@ -136,7 +135,7 @@ public final class Bootstrap {
   }
 
   /**
-   * Seeds count when they are in the ring, because those of another cluster may be live members,
+ * Confirms a provisional cluster, which an earlier release bootstrapped without a majority of its seeds. Seeds count when they are in the ring, because those of another cluster may be live members,
    * too. The founder's seeds decide: a node that joined later may name only the founder.
    */
   private void confirm(MembershipView view, Topology topology, long ageNanos) {
@@ -144,11 +143,11 @@ public final class Bootstrap {
     NodeId founder = ring.identity().founder();
     boolean decides =
         ring.contains(founder) ? founder.equals(self) : RingKeeper.isKeeper(view, topology);
-    if (decides && seeds.haveMajority(view, ring::contains)) {
+    if (decides && (!settings.needsMajority() || seeds.haveMajority(view, ring::contains))) {
       plans.changeIdentity(view, ClusterIdentity::confirmed);
     } else {
       remind(
-          "this cluster is provisional and refuses SERIAL: it was bootstrapped without a majority of its seeds, which may belong to an older cluster. Set cluster-bootstrap-quorum to prevent that",
+          "this cluster is provisional and serves no keys: it was bootstrapped without a majority of its seeds, which may belong to an older cluster. Start those seeds, or run rondo merge",
           view,
           ageNanos);
     }

@@ -1,4 +1,5 @@
 package dev.rondo.cluster.placement.ringchange;
+import dev.rondo.cluster.placement.ring.Donors;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.membership.gossip.Member;
@@ -16,14 +17,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The only way into a cluster; see "Admission" in {@code cluster/RING.md}. Nodes of different
- * clusters exchange only gossip, from which each decides whether it enters the other's cluster.
+ * The only way into a cluster; see "Admission" in {@code cluster/RING.md}. Nodes of different clusters exchange only gossip. Contact alone makes no cluster that has stored a key enter another.
  * Thread-safe.
  */
 public final class ClusterAdmission {
   /** What an operator can do about a node of another cluster. */
   public static final String REMEDY =
-      "If a data directory is left over from a former cluster, stop its node and start it with an empty one. To merge the clusters, start or forget all their missing nodes";
+      "If a node has a wrong address or a leftover data directory, stop it. To merge the clusters, start or forget all their missing nodes, and run this on a node of the cluster that is to be given up, with the id of the other";
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterAdmission.class);
 
@@ -32,10 +32,15 @@ public final class ClusterAdmission {
 
   private static final int TICKS_A_REMINDER = 240;
 
-  /** In so many ticks, a new node hears of a serving cluster besides a leftover directory. */
+  /** In so many ticks, gossip has brought a node the reports of all nodes that it can reach. */
   private static final int TICKS_TO_MEET_ALL = 8;
 
-  private final RingHolder rings;
+  /** An operator's consent to a merge lasts for this many ticks: a minute. */
+private static final int TICKS_OF_CONSENT = 240;
+
+private record Consent(NodeId cluster, long lastTick) {}
+
+private final RingHolder rings;
   private final Membership membership;
 
   /** Used only by {@link #tick}. */
@@ -44,10 +49,16 @@ public final class ClusterAdmission {
   /** For how long this node has been in contact with others, and with at most one cluster. */
   private volatile long undisputedTicks;
 
+/** For how long a node of another cluster has reported that it has stored a key. */
+private volatile long usedStrangerTicks;
+
+private volatile long ticks;
+private volatile @Nullable Consent consent;
+
   public ClusterAdmission(RingHolder rings, Membership membership) {
     this.rings = rings;
     this.membership = membership;
-    rings.enterOnlyIf((own, other) -> mayEnter(membership.view(), own, other));
+    rings.enterOnlyIf(this::mayEnter);
   }
 
   /** Whether a message may be handled. After a start, gossip has not named all members yet. */
@@ -59,29 +70,53 @@ public final class ClusterAdmission {
                 || rings.members().contains(from)));
   }
 
-  /** Whether this node may take a cluster's ring as its first, or in place of a losing one. */
-  private boolean mayEnter(MembershipView view, @Nullable Ring own, Ring other) {
-    Set<NodeId> live =
-        Stream.concat(view.live().stream(), view.strangers().stream())
-            .map(Member::id)
-            .collect(Collectors.toSet());
-    if (own == null) {
-      return other.contains(view.self().id())
-          || serves(other, live)
-          || (undisputedTicks >= TICKS_TO_MEET_ALL && live.stream().anyMatch(other::contains));
-    }
-    NodeId cluster = other.identity().founder();
-    boolean hasMergeBegun =
-        view.strangers().stream()
-            .anyMatch(
-                node -> own.contains(node.id()) && cluster.equals(node.affiliation().cluster()));
-    // the other cluster may be missing the very node that this one is to replace
-    boolean mayBeWipedSeed = own.identity().isProvisional() || !own.isFullyReplicated();
-    return (hasMergeBegun || isWhole(own, live))
-        && (mayBeWipedSeed ? serves(other, live) : isWhole(other, live));
-  }
+  /**
+ * Lets this node, and after it the others of its ring, enter another cluster.
+ *
+ * @throws PlanRefusedException if that is not possible now
+ */
+public void merge(NodeId cluster) {
+MembershipView view = membership.view();
+Ring own = rings.ring();
+if (own == null) { throw new PlanRefusedException("this node has no ring"); }
+if (own.identity().founder().equals(cluster)) { throw new PlanRefusedException("this node is in cluster " + cluster + " already"); }
+if (strangersOf(view, cluster).findAny().isEmpty()) { throw new PlanRefusedException("no node of cluster " + cluster + " is in contact"); }
+if (!isWhole(own, live(view))) { throw new PlanRefusedException("a node of this cluster is down: start or forget it first"); }
+consent = new Consent(cluster, ticks + TICKS_OF_CONSENT); }
 
-  private static boolean isWhole(Ring ring, Set<NodeId> live) {
+/** Whether this node may take a cluster's ring as its first, or in place of its own. */
+private boolean mayEnter(@Nullable Ring own, Ring other, Donors ofOther) {
+MembershipView view = membership.view();
+NodeId self = view.self().id();
+Set<NodeId> live = live(view);
+if (own == null) { return other.contains(self) || serves(other, live) || (undisputedTicks >= TICKS_TO_MEET_ALL && live.stream().anyMatch(other::contains)); }
+NodeId cluster = other.identity().founder();
+Set<NodeId> there = strangersOf(view, cluster).map(Member::id).collect(Collectors.toSet());
+// the first node of a ring that enters another cluster records the others there
+boolean follows = ofOther.active().contains(self) && there.stream().anyMatch(own::contains);
+boolean leads = isWhole(own, live) && (hasConsent(cluster) || yields(view, own, other));
+// the other cluster may be missing the very node that this one is to replace
+boolean mayBeWipedSeed = own.identity().isProvisional() || !own.isFullyReplicated();
+return (follows || leads) && (mayBeWipedSeed ? serves(other, there) : isWhole(other, there)); }
+
+private boolean hasConsent(NodeId cluster) { Consent given = consent; return given != null && given.cluster().equals(cluster) && ticks <= given.lastTick(); }
+
+/**
+ * Whether this cluster has never stored a key, and so gives way. If it has precedence, it first waits until all nodes of the other know that theirs has one: otherwise each could enter the other.
+ */
+private boolean yields(MembershipView view, Ring own, Ring other) {
+boolean isUnused = rings.donors().active().isEmpty() && view.live().stream().allMatch(node -> node.affiliation().isUnused())
+&& own.nodes().stream().map(RingNode::id).allMatch(view::isLive);
+return isUnused && (other.supersedes(own) || (usedStrangerTicks >= TICKS_TO_MEET_ALL && strangersOf(view, other.identity().founder()).anyMatch(node -> !node.affiliation().isUnused()))); }
+
+private static Stream<Member> strangersOf(MembershipView view, NodeId cluster) { return view.strangers().stream().filter(node -> cluster.equals(node.affiliation().cluster())); }
+
+private static Set<NodeId> live(MembershipView view) { return Stream.concat(view.live().stream(), view.strangers().stream()).map(Member::id).collect(Collectors.toSet()); }
+
+/** A node of another cluster as messages name it. */
+public static String describe(Member stranger) { return "%s (cluster %s)".formatted(stranger.clientAddress(), stranger.affiliation().cluster()); }
+
+private static boolean isWhole(Ring ring, Set<NodeId> live) {
     return ring.nodes().stream().map(RingNode::id).allMatch(live::contains);
   }
 
@@ -106,12 +141,12 @@ public final class ClusterAdmission {
             .count();
     undisputedTicks = clusters > 1 || view.liveOthers().isEmpty() ? 0 : undisputedTicks + 1;
     strangerTicks = view.strangers().isEmpty() ? 0 : strangerTicks + 1;
+boolean isAnyUsed = view.strangers().stream().anyMatch(node -> !node.affiliation().isUnused());
+usedStrangerTicks = isAnyUsed ? usedStrangerTicks + 1 : 0;
+ticks = ticks + 1;
     if (strangerTicks % TICKS_A_REMINDER == TICKS_UNTIL_LOGGED) {
       LOG.error(
-          "refused the nodes at {}: they do not belong to this node's cluster {}. {}",
-          view.strangers().stream().map(Member::busAddress).toList(),
-          view.self().affiliation().cluster(),
-          REMEDY);
+          "refused the nodes at {}: they do not belong to this node's cluster {}. {}. Here that is: rondo merge {}", view.strangers().stream().map(ClusterAdmission::describe).toList(), view.self().affiliation().cluster(), REMEDY, view.strangers().getFirst().affiliation().cluster());
     }
   }
 }

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Brings this node's data to the cluster whose ring has replaced its own, or that it enters as a
  * single node. Until then it is a <i>donor</i>: it sends all rows in turn, and at once those that a
- * request needs. The deletions of a provisional cluster are applied as ordinary writes. The node's
+ * request needs.  The node's
  * slots are not cleared meanwhile, and a restart begins again. Thread-safe.
  */
 public final class ClusterMerge {
@@ -63,7 +63,7 @@ public final class ClusterMerge {
       Membership membership,
       DonorRegistration registration,
       RowHandover rows,
-      Keyspace keyspace,
+      
       Scheduler scheduler,
       StateFile file,
       int databases,
@@ -76,15 +76,12 @@ public final class ClusterMerge {
   private final Dependencies node;
   private final NodeId self;
 
-  /** The keys whose late deletions are in flight. These must not wait for their own handover. */
-  private final Set<Key> deleting = ConcurrentHashMap.newKeySet();
-
-  /** The keys whose late deletions a request has caused. A retry could wait for that request. */
-  private final Set<Key> deletedOnDemand = ConcurrentHashMap.newKeySet();
+  
 
   // Changed with this object's lock.
   private volatile FormerSlots pending;
   private volatile @Nullable Run running;
+private volatile boolean isUnused;
 
   /** Null once the other nodes have had the time to follow. */
   private volatile @Nullable Ring formerRing;
@@ -93,8 +90,9 @@ public final class ClusterMerge {
   public ClusterMerge(Dependencies node) {
     this.node = node;
     this.self = node.state().self();
-    FormerSlots saved = FormerSlots.decode(node.file().load());
-    this.pending = node.rings().ring() == null && wasUsed() ? FormerSlots.ofSingleNode() : saved;
+    this.isUnused = node.local().store().isUnused(node.databases());
+FormerSlots saved = FormerSlots.decode(node.file().load());
+    this.pending = node.rings().ring() == null && !isUnused ? FormerSlots.ofSingleNode() : saved;
     node.rings().beforeAnotherCluster(this::entering);
     node.rings().addListener((_, _) -> announce());
     announce();
@@ -109,7 +107,7 @@ public final class ClusterMerge {
     Ring ring = node.rings().ring();
     node.membership()
         .setAffiliation(
-            new Affiliation(ring == null ? null : ring.identity().founder(), isInProgress()));
+            new Affiliation(ring == null ? null : ring.identity().founder(), isInProgress(), isUnused));
   }
 
   private synchronized void entering(@Nullable Topology before, Topology after) {
@@ -127,13 +125,6 @@ public final class ClusterMerge {
     }
   }
 
-  private boolean wasUsed() {
-    Store store = node.local().store();
-    return !store.flushedRows().retention().isEmpty()
-        || IntStream.range(0, node.databases())
-            .anyMatch(db -> store.size(db) > 0 || store.flushedUpTo(db) != 0);
-  }
-
   private boolean isAloneIn(Topology topology) {
     return topology.ring().nodes().size() == 1 && topology.ring().contains(self);
   }
@@ -146,6 +137,7 @@ public final class ClusterMerge {
 
   /** Begins a merge that is due; called regularly. */
   public void tick() {
+if (isUnused && !node.local().store().isUnused(node.databases())) { isUnused = false; announce(); }
     // these take the lock of the ring, whose listeners take this object's lock
     node.registration().update(isInProgress());
     if (!isInProgress() || running != null || !node.registration().confirm()) {
@@ -160,7 +152,7 @@ public final class ClusterMerge {
         return;
       }
       run = new Run(node.local().nextHybridTime());
-      deletedOnDemand.clear();
+      
       running = run;
     }
     LOG.info("handing this node's data over to the cluster that it has entered");
@@ -221,26 +213,7 @@ public final class ClusterMerge {
         run.equals(running)
             ? retrying(() -> handOver(run, row, ended), () -> ended.success(Done.DONE))
             : ended;
-    Key key = row.key();
-    Runnable send = () -> node.rows().send(key, run.since(), done);
-    long deletedAt = row.entry().version().notedDeletion();
-    if (deletedAt == 0) {
-      send.run();
-    } else {
-      delete(key, deletedAt, Completions.then(done, _ -> send.run()));
-    }
-  }
-
-  private void delete(Key key, long deletedAt, Completion<Done> done) {
-    deleting.add(key);
-    node.keyspace()
-        .transact(
-            List.of(key),
-            Consistency.QUORUM,
-            Transaction.of(
-                Transaction.Kind.BOUND_HERE, view -> view.update(key, new LateDeletion(deletedAt))),
-            Completions.after(() -> deleting.remove(key), done));
-  }
+    node.rows().send(row.key(), run.since(), done); }
 
   /** Hands over the row of a key that a request needs. The answer is OK if there is none, too. */
   void handOverNow(Key key, Consumer<Message.Status> answer) {
@@ -250,25 +223,11 @@ public final class ClusterMerge {
     Consumer<@Nullable Entry> send =
         row -> {
           Run run = running;
-          long deletedAt = row == null || row.isUnreadable() ? 0 : row.version().notedDeletion();
-          if (deleting.contains(key) || !(isDue(key, row) || awaitsFormerRing())) {
+          if (!isDue(key, row) && !awaitsFormerRing()) {
             done.success(Done.DONE);
           } else if (run == null) {
             answer.accept(Message.Status.NOT_READY);
-          } else if (deletedAt == 0 || deletedOnDemand.contains(key)) {
-            node.rows().send(key, run.since(), done);
-          } else {
-            delete(
-                key,
-                deletedAt,
-                Completions.then(
-                    done,
-                    _ -> {
-                      deletedOnDemand.add(key);
-                      node.rows().send(key, run.since(), done);
-                    }));
-          }
-        };
+          } else { node.rows().send(key, run.since(), done); } };
     node.local().storedHere(key, false, Completions.<@Nullable Entry>then(done, send));
   }
 
@@ -284,7 +243,7 @@ public final class ClusterMerge {
   private synchronized void finish(Run run) {
     if (run.equals(running)) {
       running = null;
-      deletedOnDemand.clear();
+      
       save(FormerSlots.NONE);
       announce();
       LOG.info("this node's data is handed over");

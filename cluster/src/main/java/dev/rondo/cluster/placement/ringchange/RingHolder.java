@@ -55,7 +55,7 @@ public final class RingHolder implements SharedState {
 
   private final List<BiConsumer<@Nullable Topology, Topology>> entering =
       new CopyOnWriteArrayList<>();
-  private volatile BiPredicate<@Nullable Ring, Ring> mayEnter = (_, _) -> true;
+  private volatile Entry entry = (own, other, _) -> own == null || other.supersedes(own);
   private volatile Function<Ring, List<NodeId>> followers = _ -> List.of();
   private volatile @Nullable Topology topology;
   private volatile Donors donors = Donors.NONE;
@@ -63,7 +63,10 @@ public final class RingHolder implements SharedState {
   private volatile boolean declaredLost;
   private volatile boolean dismissed;
 
-  public RingHolder(NodeId self, StateFile store) {
+  /** Decides whether this node takes the ring of a cluster that it is not in. */
+interface Entry { boolean allows(@Nullable Ring own, Ring other, Donors ofOther); }
+
+public RingHolder(NodeId self, StateFile store) {
     this(self, store, Runnable::run);
   }
 
@@ -141,8 +144,7 @@ public final class RingHolder implements SharedState {
   }
 
   /** Sets the condition for the first ring, and for that of another cluster. */
-  void enterOnlyIf(BiPredicate<@Nullable Ring, Ring> condition) {
-    mayEnter = condition;
+  void enterOnlyIf(Entry condition) { entry = condition;
   }
 
   /** Sets which nodes of its former ring this node records as donors in another cluster. */
@@ -230,18 +232,15 @@ public final class RingHolder implements SharedState {
   private synchronized void adopt(Topology newer, Donors offered) {
     Topology before = topology;
     boolean isSameCluster = before != null && newer.identity().isSameCluster(before.identity());
-    if (before != null && !newer.supersedes(before)) {
-      record(isSameCluster ? offered : Donors.NONE);
-      return;
-    }
     if (before != null && isSameCluster) {
+if (!newer.supersedes(before)) { record(offered); return; }
       // its proposer may not have received the latest change of the identity
       ClusterIdentity merged = newer.identity().merged(before.identity());
       if (!merged.equals(newer.identity())) {
         adopt(newer.with(merged, self), offered);
         return;
       }
-    } else if (declaredLost || !mayEnter.test(ring(), newer.ring())) {
+    } else if (declaredLost || !entry.allows(ring(), newer.ring(), offered)) {
       return;
     } else {
       if (before != null) {

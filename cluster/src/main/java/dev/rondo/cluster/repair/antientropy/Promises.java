@@ -68,7 +68,7 @@ final class Promises {
         state.isCaughtUp(state.self())
             && ageMillis > 0
             && sources.hints().targets().isEmpty()
-            && !state.isProvisional() // its tombstones may concern another cluster
+            
             && !sources.isMoving().getAsBoolean()
             && !sources.offersClone().test(upTo)
             && !requests.hasWriteOlderThan(Math.min(ageMillis, settleAgeMillis) / 2);

@@ -183,7 +183,7 @@ public final class ReplicatedKeyspace implements Keyspace {
   @Override
   public void read(
       Key key, boolean needsElements, Consistency consistency, Completion<@Nullable Entry> done) {
-    ClusterException refusal = availability.refusal(consistency.read());
+    ClusterException refusal = availability.refusal();
     if (refusal != null) {
       done.failure(refusal);
       return;

@@ -67,16 +67,8 @@ public final class ReplicaAvailability {
     return enough(level, requirement, "read", all, live);
   }
 
-  /**
-   * Returns the failure of a level that is refused regardless of which nodes are reachable;
-   * otherwise null.
-   */
-  public @Nullable ClusterException refusal(Level level) {
-    return level.isSerial() && state.isProvisional()
-        ? ClusterException.unavailable(
-            "SERIAL is refused until a majority of the seeds has joined this cluster")
-        : null;
-  }
+  /** Returns the failure of all requests, whichever nodes are reachable; otherwise null. */
+public @Nullable ClusterException refusal() { return state.isProvisional() ? ClusterException.unavailable("this cluster serves no keys until a majority of its seeds has joined it") : null; }
 
   /** Returns the failure of a read if too few of the replicas are available; otherwise null. */
   public @Nullable ClusterException readers(Level level, List<NodeId> all) {
@@ -116,7 +108,7 @@ public final class ReplicaAvailability {
             && !state.awaitsOtherRegions()
             && level.required(replicas.size()) <= replicas.size()
             && state.isReady()
-            && refusal(level) == null;
+            && refusal() == null;
     for (int i = 0; areReady && i < replicas.size(); i++) {
       areReady = state.isLive(replicas.get(i)) && !isFull(replicas.get(i));
     }
@@ -149,7 +141,7 @@ public final class ReplicaAvailability {
     if (state.awaitsOtherRegions()) {
       return new StartingException("this region has restarted, and is catching up with the others");
     }
-    ClusterException refusal = refusal(level);
+    ClusterException refusal = refusal();
     if (refusal != null) {
       return refusal;
     }

@@ -263,7 +263,7 @@ public final class LeaseholderReads {
       }
       writeBack.run(
           request.key(),
-          request.isFinal() && !state.isProvisional() ? Level.Named.SERIAL : state.majority(),
+          request.isFinal() ? Level.Named.SERIAL : state.majority(),
           request.deadlineNanos(),
           Completions.then(
               done,

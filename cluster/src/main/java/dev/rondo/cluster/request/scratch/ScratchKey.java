@@ -51,7 +51,9 @@ final class ScratchKey {
   private final long endMillis;
   private final boolean isUndoable;
   private final boolean mayKeepExpiry;
-  private boolean notesDeletion;
+  
+/** Whether a deletion is a change even if the key was absent. */
+private boolean notesDeletion;
 
   /**
    * The subtotals that the changes may reset; null unless the key's increments add up between
@@ -73,7 +75,6 @@ final class ScratchKey {
 
   /**
    * @param held the key's row; the copy closes it
-   * @param notesDeletion whether a deletion is a change even if the key was absent
    * @param isUndoable whether an undo of a flush may add to the key, unless it is replaced
    * @param mayKeepExpiry whether all nodes can decode an effect that leaves the TTL alone
    * @param sumsCounters whether the key's increments add up between regions
@@ -81,14 +82,13 @@ final class ScratchKey {
   ScratchKey(
       StoreTransaction.Held held,
       long nowMillis,
-      boolean notesDeletion,
       boolean isUndoable,
       boolean mayKeepExpiry,
       boolean sumsCounters) {
     this.subtotals = sumsCounters ? new LinkedHashSet<>() : null;
     this.mayKeepExpiry = mayKeepExpiry;
     this.isUndoable = isUndoable;
-    this.notesDeletion = notesDeletion;
+    
     Entry stored = held.entry();
     this.nowMillis = nowMillis;
     this.held = held;

@@ -302,7 +302,7 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
           new ScratchKey(
               source.read(key, needsElements),
               nowMillis,
-              versions.notesDeletions(),
+              
               versions.undoWindow().isOpen(key.database()),
               versions.mayKeepExpiry(),
               versions.sumsCounters(key));

@@ -58,7 +58,7 @@ class ClockPruningTest {
               new HybridClock(() -> Instant.ofEpochMilli(now[0])),
               Deletions.KEEP_TOMBSTONE,
               pruning,
-              () -> false,
+              
               _ -> false,
               new GenerationRules());
     }

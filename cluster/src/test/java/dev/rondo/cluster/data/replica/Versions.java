@@ -69,7 +69,7 @@ public final class Versions {
     HybridClock clock = new HybridClock(InstantSource.fixed(Instant.ofEpochMilli(nowMillis)));
     Versioning versioning =
         new Versioning(
-            actor, clock, Deletions.KEEP_TOMBSTONE, pruning, () -> false, _ -> false, generations);
+            actor, clock, Deletions.KEEP_TOMBSTONE, pruning,  _ -> false, generations);
     WritePermit permit =
         LeaseActors.isLease(actor)
             ? new Lease(HybridClock.ofMillis(termMillis))

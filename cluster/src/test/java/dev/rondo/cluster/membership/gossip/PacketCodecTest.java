@@ -243,7 +243,7 @@ final class PacketCodecTest {
             + "0000000000000009";
     Report read = ((Delta) PacketCodec.decode(bytes(hex))).reports().getFirst();
 
-    assertThat(read.member()).isEqualTo(MEMBER.with(new Affiliation(new NodeId(9), true)));
+    assertThat(read.member()).isEqualTo(MEMBER.with(new Affiliation(new NodeId(9), true, false)));
     assertThat(hex(new Delta(List.of(Report.of(read.member(), read.suspicions()))))).isEqualTo(hex);
   }
 

@@ -51,7 +51,7 @@ public final class PurgeCeiling {
       store.pauseExpiry(true);
       HybridClock time = new HybridClock(clock);
       Replica replica = new Replica(store, clock, time, Deletions.KEEP_TOMBSTONE);
-      Purge purge = new Purge(store, replica.undoWindow(), scheduler, clock::millis, 0, _ -> {});
+      Purge purge = new Purge(store, 1, replica.undoWindow(), scheduler, clock::millis, 0, _ -> {});
       long tombstones = tombstones(store);
       BitSet slots = new BitSet();
       slots.set(0, Slots.COUNT);

@@ -95,8 +95,7 @@ final class ClusterChecks {
       findings.accept(
           Check.FOREIGN_NODE.found(
               "Nodes of another cluster are refused: %s.".formatted(Words.list(layout.strangers())),
-              ClusterAdmission.REMEDY + ". To see a node's cluster, run there:",
-              "rondo nodes"));
+              ClusterAdmission.REMEDY + ":", "rondo merge ID"));
     }
     for (Layout.Node node : layout.nodes()) {
       if (!node.canBeAsked() && layout.donors().contains(node.id())) {
@@ -111,7 +110,7 @@ final class ClusterChecks {
     if (layout.isProvisional()) {
       findings.accept(
           Check.CLUSTER_PROVISIONAL.found(
-              "The cluster is provisional: it was bootstrapped without a majority of its seeds.",
+              "The cluster is provisional, and serves no keys: it was bootstrapped without a majority of its seeds.",
               "Start the other seeds, or repair the network to them. To see the members, run:",
               "rondo nodes"));
     }

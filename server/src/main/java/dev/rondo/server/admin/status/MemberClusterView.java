@@ -1,4 +1,5 @@
 package dev.rondo.server.admin.status;
+import dev.rondo.cluster.placement.ringchange.ClusterAdmission;
 
 import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
@@ -127,7 +128,7 @@ public final class MemberClusterView implements ClusterView {
         topology == null ? null : change(topology),
         topology != null && topology.identity().version() < ClusterVersion.CURRENT,
         topology != null && topology.identity().isProvisional(),
-        view.strangers().stream().map(stranger -> stranger.clientAddress().toString()).toList(),
+        view.strangers().stream().map(ClusterAdmission::describe).toList(),
         donors);
   }
 

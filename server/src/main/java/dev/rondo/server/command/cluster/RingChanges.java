@@ -25,7 +25,10 @@ public interface RingChanges {
   /** Begins to give a node another weight. */
   void reweigh(NodeId node, int weight);
 
-  /** Cancels the ring change in progress. */
+  /** Begins to move this cluster into another one. */
+void merge(NodeId cluster);
+
+/** Cancels the ring change in progress. */
   void cancel();
 
   /** The ring with the plan that changes it; null when this node knows none. */

@@ -36,7 +36,7 @@ public final class Audit {
           "acl|deluser",
           "acl|load",
           "cluster|forget",
-          "cluster|leave",
+          "cluster|leave", "cluster|merge",
           "cluster|replace",
           "cluster|weigh",
           "cluster|cancel");

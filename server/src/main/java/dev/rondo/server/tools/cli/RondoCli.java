@@ -70,7 +70,7 @@ public final class RondoCli implements Runnable {
             new ReplaceCommand(),
             new WeighCommand(),
             new CancelCommand(),
-            new ForgetCommand(),
+            new ForgetCommand(), new MergeCommand(),
             new RepairCommand(),
             new BackupCommand(),
             new RestoreCommand(),

@@ -1,4 +1,5 @@
 package dev.rondo.server.command.cluster;
+import dev.rondo.cluster.placement.ringchange.PlanRefusedException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -179,6 +180,8 @@ final class ClusterCommandsTest {
 
   /** Node 1 of a cluster, where 2 answers and 3 is gone. */
   private final class TestChanges implements RingChanges {
+@Override public void merge(NodeId cluster) { throw new PlanRefusedException("no node of cluster " + cluster + " is in contact"); }
+
     @Override
     public ForgetResult forget(NodeId id) {
       if (id.actor() == 3) {
