@@ -122,7 +122,7 @@
         </executions>
         <configuration>
           <!-- no search for leaks in the client libraries' own Netty: it takes most of the time -->
-          <argLine>@{argLine} ${rondo.test.jvm} -Djava.awt.headless=true --enable-native-access=ALL-UNNAMED</argLine>
+          <argLine>@{argLine} ${rondo.test.jvm} -Djava.awt.headless=true --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
           <!-- the same order on every machine -->
           <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>

@@ -26,7 +26,7 @@ find_java() {
   [[ "$java_feature" =~ ^[0-9]+$ ]] || die "Cannot determine the version of $java."
   ((java_feature >= 25)) || die "Java $java_version at $java is too old: $install."
   # Netty and RocksDB call native code, and Netty uses sun.misc.Unsafe. Without these permissions,
-  # the JVM warns, and Netty takes a slower way.
+  # the JVM warns.
   native_flags=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
 }
 

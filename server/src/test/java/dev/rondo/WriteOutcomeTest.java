@@ -165,32 +165,16 @@ final class WriteOutcomeTest {
     byte[] answer = ForwardedErrors.encode(reply, error.outcome());
 
     assertThat(ForwardedErrors.replyIn(answer)).isEqualTo(reply);
-    assertThat(List.of(ForwardedErrors.failureIn(answer), ofTransaction(error, true)))
+    assertThat(List.of(ForwardedErrors.failureIn(answer), ofTransaction(error)))
         .allMatch(received -> received.outcome() == WriteOutcome.of(failure))
         .allMatch(received -> received.reply().equals(error.reply()));
   }
 
   @ParameterizedTest
   @CsvSource({
-    "BUSY, NOT_APPLIED",
-    "CLUSTERDOWN, NOT_APPLIED",
-    "CROSSSLOT, NOT_APPLIED",
-    "EXECABORT, NOT_APPLIED",
-    "WRONGTYPE, NOT_APPLIED",
-    "MISCONF, UNKNOWN",
-    "TIMEOUT, UNKNOWN",
-    "OOM, UNKNOWN",
-    "ERR, UNKNOWN"
-  })
-  void errorOfThePreviousReleaseHasWhatItsCodePromises(String code, WriteOutcome outcome) {
-    assertThat(ForwardedErrors.failureIn(Bytes.of("-" + code + " x\r\n")).outcome())
-        .isEqualTo(outcome);
-    assertThat(ofTransaction(new CommandException(code + " x"), false).outcome())
-        .isEqualTo(outcome);
-  }
 
-  private static CommandException ofTransaction(CommandException error, boolean withOutcome) {
-    byte[] answer = ForwardReplyCodec.failed(error, withOutcome);
+  private static CommandException ofTransaction(CommandException error) {
+    byte[] answer = ForwardReplyCodec.failed(error);
     return ((TransactionReply.Failed) TransactionReply.decode(answer)).error();
   }
 }

@@ -7,10 +7,10 @@ package dev.rondo.cluster;
  */
 public final class ClusterVersion {
   /** The version of this release. */
-  public static final int CURRENT = 12;
+  public static final int CURRENT = 13;
 
   /** The version of the previous release. Older nodes are refused. */
-  public static final int PREVIOUS = 11;
+  public static final int PREVIOUS = 12;
 
   /** The version of all rings from before release 0.1.0. */
   public static final int OLDEST = 8;

@@ -94,7 +94,7 @@ final class DataPath {
     region.keyspace.exportTo(streams.ofRegion());
     local
         .generations()
-        .applyWhile(() -> state.regions().exist(), () -> state.has(Feature.CAUSAL_HISTORIES));
+        .applyWhile(() -> state.regions().exist());
     local.others(new PeerCopies(state, local, requests, timers, timeoutMillis));
     this.hintDelivery =
         new HintDelivery(state, local, world.hints(), requests, timers, timeoutMillis);

@@ -68,7 +68,7 @@ final class GapRepair {
     } else if (comparison.isDone()) {
       running = null;
       merged.addAll(comparison.sources);
-      boolean proves = comparison.isConclusive || isAlone();
+      boolean proves = comparison.isConclusive;
       nextMillis = now() + (proves ? PAUSE_MILLIS : INCONCLUSIVE_PAUSE_MILLIS);
       for (Doubt doubt : proves ? comparison.doubts : List.<Doubt>of()) {
         watermarks.of(doubt).compared(doubt.sender(), comparison.sources, comparison.beganMillis);
@@ -80,15 +80,8 @@ final class GapRepair {
     }
   }
 
-  /** In a cluster of version 11, each node compares its own copies. */
-  private boolean isAlone() {
-    return !state.has(Feature.REGION_WATERMARKS);
-  }
-
   private boolean leads() {
-    return isAlone()
-        ? state.isCaughtUp(state.self()) // its own region's hints come first
-        : state.regions().nodes().stream()
+    return state.regions().nodes().stream()
             .filter(reports::counts)
             .findFirst()
             .equals(Optional.of(state.self()));
@@ -105,9 +98,7 @@ final class GapRepair {
   private @Nullable RegionComparison due() {
     long now = now();
     List<NodeId> sources =
-        Lists.filter(
-            reports.sources(),
-            node -> !isAlone() || !state.isNear(node) || node.equals(state.self()));
+        reports.sources();
     if (watermarks.missing(sources, now).isEmpty()) {
       completeMillis = now;
       return null;

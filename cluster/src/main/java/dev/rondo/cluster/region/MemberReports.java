@@ -87,17 +87,6 @@ final class MemberReports {
         > DRAINED_MILLIS;
   }
 
-  /** The watermark that a member has reported for a region. */
-  long upToMillis(NodeId member, Region region) {
-    return byMember.containsKey(member)
-        ? lastOf(member).report().lags().stream()
-            .filter(lag -> lag.region() == region.number())
-            .map(lag -> lastOf(member).askedMillis() - lag.millis())
-            .findAny()
-            .orElse(RegionWatermark.UNKNOWN)
-        : RegionWatermark.UNKNOWN;
-  }
-
   /**
    * The longest lag that another live node has reported, as it may be by now.
    *

@@ -70,7 +70,7 @@ final class RegionComparison {
     NodeId coordinator = state.writeCoordinator(slot);
     return coordinator != null
             && (sources.contains(coordinator)
-                || (state.has(Feature.REGION_WATERMARKS) && state.isCaughtUp(coordinator)))
+                || state.isCaughtUp(coordinator))
         ? coordinator
         : state.replicas(slot).stream().filter(sources::contains).findFirst().orElse(null);
   }

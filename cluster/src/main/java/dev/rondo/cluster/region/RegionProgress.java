@@ -169,31 +169,10 @@ public final class RegionProgress {
 
   private synchronized RegionLag lagOf(Region region) {
     long upTo = watermarks.upToMillis(region);
-    if (!hasWatermarks()) {
-      upTo =
-          LongStream.concat(LongStream.of(upTo), watermarksOfPeers(region))
-              .filter(each -> each != RegionWatermark.UNKNOWN)
-              .min()
-              .orElse(RegionWatermark.UNKNOWN);
-    }
+    
     boolean isKnown = upTo != RegionWatermark.UNKNOWN;
     return new RegionLag(
         region, now() - (isKnown ? upTo : beganMillis), isKnown, reports.isReachable(region));
-  }
-
-  /** In a cluster of version 11, each node has a watermark only for its own copies. */
-  private boolean hasWatermarks() {
-    return state.has(Feature.REGION_WATERMARKS);
-  }
-
-  private synchronized LongStream watermarksOfPeers(Region region) {
-    LongStream.Builder all = LongStream.builder();
-    for (NodeId node : state.live(state.regions().nodes())) {
-      if (!node.equals(state.self()) && state.isCaughtUp(node)) {
-        all.add(reports.upToMillis(node, region));
-      }
-    }
-    return all.build();
   }
 
   private long now() {
@@ -242,48 +221,8 @@ public final class RegionProgress {
     Consumer<Report> answered = report -> answered(node, doubts, report, millis);
     if (node.equals(state.self())) {
       answered.accept(reportFor(node, new AskReport(0, doubts)));
-    } else if (hasWatermarks()) {
-      send(node, id -> new AskReport(id, doubts), Report.class, answered);
     } else {
-      send(
-          node,
-          AskProgress::new,
-          Progress.class,
-          progress -> answered.accept(reportOf(node, progress, doubts)));
-    }
-  }
-
-  private <R extends Message.Reply> void send(
-      NodeId node, LongFunction<Message.Request> request, Class<R> type, Consumer<R> answered) {
-    uses.requests()
-        .send(
-            node,
-            state.addressOf(node),
-            ConnectionClass.GOSSIP,
-            uses.timers().deadlineIn(TIMEOUT_MILLIS),
-            request,
-            new ReplyCallback<>(type, answered, () -> {}));
-  }
-
-  /** A node of version 11 is no witness, so a silent sender is taken to have failed. */
-  private synchronized Report reportOf(NodeId node, Progress progress, List<Doubt> doubts) {
-    List<Evidence> evidence = new ArrayList<>();
-    for (Doubt doubt : doubts) {
-      long heard = Math.max(beganMillis, watermarks.of(doubt).heardMillis(doubt.sender()));
-      evidence.add(new Evidence(Math.max(0, now() - heard - CONTACT_MILLIS), -1, 0));
-    }
-    StreamState stream = new StreamState(progress.stream(), true, progress.backlogMillis());
-    return new Report(
-        progress.id(),
-        watermarks.digestOfMembers(),
-        stream,
-        stream,
-        progress.isRecovering(),
-        !progress.isRecovering() || state.isCaughtUp(node),
-        progress.isServing(),
-        progress.lags(),
-        evidence);
-  }
+uses.requests().send(node, state.addressOf(node), ConnectionClass.GOSSIP, uses.timers().deadlineIn(TIMEOUT_MILLIS), id -> new AskReport(id, doubts), new ReplyCallback<>(Report.class, answered, () -> {})); } }
 
   private synchronized void answered(NodeId node, List<Doubt> doubts, Report report, long millis) {
     noteRecovering(node, report.isRecovering());
@@ -321,11 +260,7 @@ public final class RegionProgress {
     if (awaited.isEmpty()) {
       return now() - beganMillis >= CONTACT_MILLIS;
     }
-    if (watermarks.upToMillis(region) == RegionWatermark.UNKNOWN) {
-      return gaps.hasMergedAll(awaited);
-    }
-    return hasWatermarks()
-        || watermarksOfPeers(region).allMatch(upTo -> upTo != RegionWatermark.UNKNOWN);
+    return watermarks.upToMillis(region) != RegionWatermark.UNKNOWN || gaps.hasMergedAll(awaited);
   }
 
   private synchronized boolean isAwaited(NodeId node) {
@@ -373,25 +308,11 @@ public final class RegionProgress {
         services.imports().quietMillis(doubt.sender()));
   }
 
-  private Progress progressFor(NodeId from, long id) {
-    Report report = reportFor(from, new AskReport(id, List.of()));
-    StreamState stream = report.ofRegion();
-    return new Progress(
-        id,
-        stream.number(),
-        stream.backlogMillis(),
-        report.isRecovering(),
-        report.isServing(),
-        report.lags());
-  }
-
   /** Registers the messages that this class handles. */
   public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
     table
         .on(AskReport.class, (from, asked, replyTo) -> replyTo.send(reportFor(from, asked)))
-        .on(
-            AskProgress.class,
-            (from, asked, replyTo) -> replyTo.send(progressFor(from, asked.id())))
+        
         .on(
             CompareSlots.class,
             (from, asked, replyTo) ->

@@ -127,7 +127,7 @@ public final class RegionStreams {
   }
 
   private boolean watchesCluster() {
-    return state.regions().exist() && state.has(Feature.REGION_WATERMARKS);
+    return state.regions().exist() ;
   }
 
   private synchronized OpenWatch beginWatch() {

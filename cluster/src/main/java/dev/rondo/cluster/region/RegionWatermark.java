@@ -148,11 +148,6 @@ final class RegionWatermark {
     return Objects.requireNonNull(senders.get(node));
   }
 
-  /** When a sender was last heard; {@link #UNKNOWN} for never. */
-  long heardMillis(NodeId node) {
-    return senders.containsKey(node) ? senderOf(node).heardMillis : UNKNOWN;
-  }
-
   /** A node whose copy counts has said when it last confirmed a write of a sender. */
   void testified(NodeId witness, NodeId node, long confirmedMillis, long askedMillis) {
     if (senders.containsKey(node)) {

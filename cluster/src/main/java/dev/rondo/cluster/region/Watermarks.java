@@ -61,7 +61,7 @@ final class Watermarks {
       byScope.put(region.number(), watermark);
     }
     Ring ring = regions.ring();
-    if (ring != null && regions.exist() && state.has(Feature.REGION_WATERMARKS)) {
+    if (ring != null && regions.exist() ) {
       RegionWatermark watermark = before.getOrDefault(CLUSTER, new RegionWatermark());
       watermark.follow(
           members,

@@ -32,8 +32,8 @@ class RollingUpgradeTest {
   private static final int HEAVY_FIELDS = 3000;
   private static final int FIELDS_AT_ONCE = 100;
   private static final String REFUSAL =
-      "Upgrade all nodes to release 0.3.0 first, or stop the whole cluster";
-  private static final String COMPLETE = "the upgrade is complete: the cluster has version 12";
+      "Upgrade all nodes to release 0.4.0 first, or stop the whole cluster";
+  private static final String COMPLETE = "the upgrade is complete: the cluster has version 13";
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   @TempDir Path backups;
@@ -61,7 +61,7 @@ class RollingUpgradeTest {
       restartUnderLoad(cluster, first, first::upgrade);
       shareMetadata(cluster, first);
       shareMetadata(cluster, cluster.node(1));
-      theCounterRuleIsRefused(first);
+      
       useValues(first);
       restartUnderLoad(cluster, first, () -> first.upgradeTo(Release.PREVIOUS.lib()));
       awaitMetadata(first);
@@ -82,29 +82,12 @@ class RollingUpgradeTest {
       }
       cluster.nodes().forEach(this::awaitOwnCopies);
 
-      assertThat(setCounterRule(first, "SHARE").isError()).isFalse();
+      
       overwritingKeepsTheTimeOfCreationOnAllReplicas(cluster);
       assertThat(cluster.nodes()).noneMatch(each -> hasLogged(each, "refused node"));
       aNewNodeOfThePreviousReleaseIsRefused(cluster);
     }
     oldBackupIsRestored();
-  }
-
-  private static Reply setCounterRule(RondoProcess node, String subcommand) {
-    try (RawClient client = node.connect()) {
-      return client.call("CONFIG", subcommand, "consistency-pattern", "* counter=sum");
-    }
-  }
-
-  private static void theCounterRuleIsRefused(RondoProcess node) {
-    for (String subcommand : List.of("SET", "SHARE")) {
-      assertThat(setCounterRule(node, subcommand).string())
-          .endsWith("counter=sum needs a cluster whose rolling upgrade is complete");
-    }
-    try (RawClient client = node.connect()) {
-      assertThat(client.call("CONFIG", "GET", "consistency-pattern").children())
-          .endsWith(Reply.bulk(""));
-    }
   }
 
   private static RondoCluster startTwoRegions(Release release) {
@@ -139,7 +122,7 @@ class RollingUpgradeTest {
     }
   }
 
-  /** That release has no leases for regions, so they begin before the cluster version rises. */
+  
   @Test
   @Tag("slow")
   void twoOlderRegionsAreStoppedAndStartedOnThisVersion() {

@@ -18,9 +18,9 @@ public enum Release {
   FIRST_NUMBERED("b733965d"),
 
   /** The last version whose cluster has to be stopped for an upgrade. */
-  BEFORE_PREVIOUS("d289f31e"),
+BEFORE_PREVIOUS("b1369443"),
   /** The version that this one talks to. */
-  PREVIOUS("b1369443");
+  PREVIOUS("9e4e7d4d9");
 
   private static final Duration LIMIT = Duration.ofMinutes(15);
 

@@ -155,7 +155,7 @@ final class Attempts implements ReplyTarget {
         !wasForwarded
             && !call.mayHaveRun
             && call.mayOmitScripts()
-            && peers.state().has(Feature.SCRIPTS_BY_HASH);
+            ;
     wasForwarded = true;
     byte[] request = isByHash ? ForwardCodec.encode(call.byHash()) : nextRequest();
     Forwarder forwarder = call.writes() ? NoLoopForwarder.of(call, peers) : peers.forwarder();

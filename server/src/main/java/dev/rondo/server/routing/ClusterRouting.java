@@ -111,7 +111,7 @@ public final class ClusterRouting implements CommandRouting, Batching {
     if (members.size() == 1) {
       startAfterEffects(callOf(members.getFirst()), members.getFirst().target());
     } else {
-      RoutedBatch batch = new RoutedBatch(members, peers.state().has(Feature.DIVISIBLE_BATCHES));
+      RoutedBatch batch = new RoutedBatch(members);
       startAfterEffects(batch, batch.target(requeue));
     }
   }

@@ -172,9 +172,7 @@ public final class ForwardService implements ForwardHandler {
     return table
         .on(ForwardRequest.Command.class, this::command)
         .on(Transaction.class, this::transaction)
-        .on(
-            ForwardRequest.Batch.class,
-            (at, whole, done) -> batch(at, whole.caller(), List.of(whole.commands()), done))
+        
         .on(
             ForwardRequest.DivisibleBatch.class,
             (at, batch, done) -> batch(at, batch.caller(), batch.members(), done))
@@ -366,7 +364,7 @@ public final class ForwardService implements ForwardHandler {
           done.failure(e);
           return;
         }
-        boolean hasOutcome = ForwardedErrors.isError(encoded) && state.has(Feature.WRITE_OUTCOMES);
+        boolean hasOutcome = ForwardedErrors.isError(encoded) ;
         byte[] answer = hasOutcome ? ForwardedErrors.encode(encoded, ofError) : encoded;
         if (command.replyNeedsCommit(caller.database(), replica.store())) {
           done.success(answer);
@@ -484,7 +482,7 @@ public final class ForwardService implements ForwardHandler {
   }
 
   private byte[] failed(Throwable cause) {
-    return ForwardReplyCodec.failed(ErrorReplies.replyOf(cause), state.has(Feature.WRITE_OUTCOMES));
+    return ForwardReplyCodec.failed(ErrorReplies.replyOf(cause));
   }
 
   private static byte[] encode(Replies replies) {

@@ -45,19 +45,15 @@ final class RoutedBatch extends RoutedCall {
   private final List<CheckedCommand> members;
   private final QueuedTransaction transaction;
   private final List<Key> keys;
-  private final boolean isForwardedDivisibly;
-
-  /**
-   * @param isForwardedDivisibly whether the cluster has {@link Feature#DIVISIBLE_BATCHES}
-   */
-  RoutedBatch(List<CheckedCommand> members, boolean isForwardedDivisibly) {
+  
+  RoutedBatch(List<CheckedCommand> members) {
     super(
         members.getFirst().dispatcher(),
         members.getFirst().command(),
         members.getFirst().session(),
         members.getFirst().consistency());
     this.members = members;
-    this.isForwardedDivisibly = isForwardedDivisibly;
+    
     this.transaction =
         QueuedTransaction.ofBatch(session.database(), Lists.map(members, CheckedCommand::commands));
     this.keys = List.copyOf(transaction.keys());
@@ -103,10 +99,9 @@ final class RoutedBatch extends RoutedCall {
 
   @Override
   ForwardRequest forwarded(Function<Command, byte[][]> arguments) {
-    return isForwardedDivisibly
-        ? new ForwardRequest.DivisibleBatch(
+    return new ForwardRequest.DivisibleBatch(
             caller(), Lists.map(members, member -> Lists.map(member.commands(), arguments)))
-        : new ForwardRequest.Batch(caller(), Lists.map(commands(), arguments));
+        ;
   }
 
   @Override

@@ -21,9 +21,6 @@ public final class FixedRing {
   public final Set<NodeId> dead = new HashSet<>();
   final Set<NodeId> laggards = new HashSet<>();
 
-  /** The features that the cluster lacks, as during an upgrade. */
-  final Set<Feature> lacking = new HashSet<>();
-
   /** The nodes that warm up, are slow or stop. They accept no leases. */
   final Set<NodeId> cold = new HashSet<>();
 
@@ -73,11 +70,6 @@ public final class FixedRing {
     @Override
     public NodeId self() {
       return id;
-    }
-
-    @Override
-    public boolean has(Feature feature) {
-      return !lacking.contains(feature);
     }
 
     @Override

@@ -55,15 +55,6 @@ final class ForwardedScriptTest {
   }
 
   @Test
-  void textAlwaysTravelsDuringAnUpgrade() {
-    cluster.ring.lacking.add(Feature.SCRIPTS_BY_HASH);
-
-    assertThat(sender.run(call) + sender.run(call)).isEqualTo(":1\r\n:2\r\n");
-    assertThat(cluster.network.forwarded).hasSize(2);
-    assertThat(cluster.network.forwardedBytes.get()).isGreaterThan(2L * SCRIPT.length());
-  }
-
-  @Test
   void commandsBeforeAMissingScriptRunOnce() {
     assertThat(sender.runBatch("incr " + key, call)).containsExactly(":1\r\n", ":2\r\n");
 

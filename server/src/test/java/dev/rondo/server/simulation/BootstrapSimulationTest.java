@@ -137,7 +137,7 @@ reply(cluster, cluster.member(0), "SET a 1");
 List<SimMember> emptied = cluster.members.subList(3, 6);
 startApart(cluster, emptied);
 reply(cluster, cluster.member(3), "SET b 2; DEL b");
-simulation.runUntil("the tombstone is purged", Duration.ofMinutes(3), Duration.ofSeconds(5), () -> { emptied.forEach(member -> member.node().repair().startNow()); return emptied.stream().allMatch(member -> member.rows().isEmpty()); });
+simulation.runUntil("the tombstone is purged", Duration.ofMinutes(3), Duration.ofSeconds(5), () -> { emptied.forEach(member -> member.node().repair().begin()); return emptied.stream().allMatch(member -> member.rows().isEmpty()); });
 emptied.forEach(SimMember::crash); emptied.forEach(SimMember::start);
 
 cluster.network.heal();

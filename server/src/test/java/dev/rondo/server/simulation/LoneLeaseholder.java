@@ -79,7 +79,7 @@ final class LoneLeaseholder implements WritePermit, AutoCloseable {
             .toList();
     this.node = CommandHarness.ofReplica(store, clock, CommonRows.with(rows, clock), this::leased);
     this.replica = node.replica();
-    replica.generations().applyWhile(() -> true, () -> true);
+    replica.generations().applyWhile(() -> true);
     replica
         .generations()
         .sumCountersOf(key -> SimCommand.text(key.bytes()).contains(SimMember.COUNTER));

@@ -64,31 +64,6 @@ final class SlowBatchSimulationTest {
     });
   }
 
-  @Test
-  void previousReleaseGetsWholeBatches() {
-    Seeds.run(
-        Seeds.count(1),
-        simulation -> {
-          SimCluster cluster = SimCluster.of(simulation, 3).seeds(3).fixedShares().build();
-          cluster.members.forEach(member -> member.protocolVersion = ClusterVersion.PREVIOUS);
-          cluster.members.forEach(SimMember::start);
-          cluster.awaitService(Duration.ofSeconds(40));
-          simulation.runFor(Duration.ofSeconds(10)); // until all are in the ring
-          Set<Integer> kinds = new TreeSet<>();
-          cluster.network.addTap((_, _, _, message) -> {
-            if (message instanceof ForwardMessages.ForwardBatch batch) {
-              batch.commands().forEach(request -> kinds.add((int) request[1]));
-            }
-          });
-          String increment = "INCR " + cluster.keyOf(cluster.member(1), "k");
-
-          List<String> lines = Collections.nCopies(MEMBERS, increment);
-          assertThat(cluster.ask(cluster.member(0), Level.Named.QUORUM, lines).text())
-              .isEqualTo("" + MEMBERS);
-          assertThat(kinds).contains(79).doesNotContain(82);
-        });
-  }
-
   /** The first attempt has run whole. The rest of a retry would run again without a guard. */
   @Test
   void retriedBatchUndoesNoWriteOfAnotherClient() {

@@ -20,7 +20,7 @@ final class UpgradeSimulationTest {
   private static final Duration A_WHILE = Duration.ofSeconds(3);
 
   /** A node of the previous release closes the connection if a message has a higher type. */
-  private static final byte LAST_TYPE_OF_PREVIOUS = 93;
+  private static final byte LAST_TYPE_OF_PREVIOUS = 105;
 
   private static SimCluster founded(Simulation simulation, int olderNodes) {
     SimCluster cluster = SimCluster.of(simulation, 3).seeds(3).fixedShares().build();

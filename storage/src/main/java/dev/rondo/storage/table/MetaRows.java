@@ -19,7 +19,7 @@ public final class MetaRows {
   public static final int FORMAT = 12;
 
   /** The format of the previous release, which a store keeps while a rollback is possible. */
-  public static final int PREVIOUS_FORMAT = 10;
+  public static final int PREVIOUS_FORMAT = 12;
 
   /** What the first release wrote. */
   public static final int FIRST_FORMAT = 1;

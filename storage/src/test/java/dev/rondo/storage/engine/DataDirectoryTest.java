@@ -20,7 +20,7 @@ class DataDirectoryTest {
     Path made = directory.resolve("a/b");
     assertThat(DataDirectory.open(made, () -> 0x1234L).actor()).isEqualTo(0x1234L);
     assertThat(Files.readString(made.resolve("NODE")))
-        .isEqualTo("format 10\nactor 0000000000001234\n");
+        .isEqualTo("format 12\nactor 0000000000001234\n");
     assertThat(DataDirectory.open(made, () -> 99L).actor()).isEqualTo(0x1234L);
     assertThat(DataDirectory.open(directory.resolve("n"), () -> -2L).actor()).isEqualTo(-2L);
   }
@@ -75,21 +75,6 @@ class DataDirectoryTest {
   }
 
   @Test
-  void keepsThePreviousFormatUntilItIsUpgraded() {
-    Path data = directory.resolve("data");
-    try (TestStore store = TestStore.open(data)) {
-      store.store.checkpoint(directory.resolve("before"));
-      assertThat(data.resolve("NODE")).content().startsWith("format 10\n");
-      store.store.upgradeFormat();
-      assertThat(data.resolve("NODE")).content().startsWith("format 12\n");
-      store.store.checkpoint(directory.resolve("after"));
-    }
-    assertOpensAs(directory.resolve("before"), 10);
-    assertOpensAs(directory.resolve("after"), 12);
-    assertOpensAs(data, 12);
-  }
-
-  @Test
   void completesAnUpgradeThatACrashInterrupted() throws IOException {
     TestStore.open(directory).close();
     Files.writeString(directory.resolve("NODE"), "format 12\nactor 0000000000001234\n");
@@ -97,15 +82,12 @@ class DataDirectoryTest {
   }
 
   @Test
-  void opensFormat11AndRaisesItOnlyByAnUpgrade() throws IOException {
-    TestStore.open(directory).close();
-    Files.writeString(directory.resolve("NODE"), "format 11\nactor 0000000000001234\n");
-    assertOpensAs(directory, 11);
-    try (TestStore store = TestStore.open(directory)) {
-      store.store.upgradeFormat();
-    }
-    assertOpensAs(directory, 12);
-  }
+  void raisesAnOlderFormatToThatOfThePreviousRelease() throws IOException { TestStore.open(directory).close();
+Files.writeString(directory.resolve("NODE"), "format 11\nactor 0000000000001234\n");
+assertOpensAs(directory, 12); }
+
+@Test void checkpointHasTheFormatOfItsStore() { try (TestStore store = TestStore.open(directory.resolve("data"))) { store.store.checkpoint(directory.resolve("copy")); }
+assertOpensAs(directory.resolve("copy"), 12); }
 
   private static void assertOpensAs(Path data, int format) {
     try (TestStore store = TestStore.open(data)) {

@@ -88,7 +88,7 @@ class FirstFormatTest {
       store.set("new", "value");
       store.mutate(key("key1"), TestStore.purging());
     }
-    assertThat(Files.readAllLines(data.resolve("NODE"))).containsExactly("format 10", actor);
+    assertThat(Files.readAllLines(data.resolve("NODE"))).containsExactly("format 12", actor);
     try (TestStore store = TestStore.open(data)) {
       assertWhole(store);
       assertThat(store.get("new")).isEqualTo("value");

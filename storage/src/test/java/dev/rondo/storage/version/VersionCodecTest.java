@@ -41,9 +41,7 @@ final class VersionCodecTest {
   @Test
   void notesAreCountersUnderReservedIds() {
     RowVersion version =
-        RowVersion.EMPTY
-            .advance(7, 9)
-            .notingDeletion()
+        RowVersion.ofCounters(VectorClock.EMPTY.advance(7, 9).advance(0x7ffffffc00000007L, 9))
             .withIntent(EAST, 20, new WriteIntent(19, 3))
             .with(UndoNotes.NONE.removed(new byte[] {'f'}).replaced())
             .with(GenerationNotes.NONE.withDeleted(4).withLapsed(5).withFirmWrite(7, 9));

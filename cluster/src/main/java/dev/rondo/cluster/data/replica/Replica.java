@@ -410,11 +410,6 @@ public final class Replica {
     return stored != null && stored.isLive(nowMillis) ? stored : null;
   }
 
-  /** Whether all nodes can decode a transaction's effect that leaves the TTL alone. */
-  public boolean mayKeepExpiry() {
-    return generations.keepsHistories();
-  }
-
   /** Whether the increments of a key add up between regions. */
   public boolean sumsCounters(Key key) {
     return generations.sumsCounters(key);

@@ -329,7 +329,7 @@ public final class WriteService {
           && importer != null
           && row != null
           && !hasFetched
-          && state.has(Feature.KNOWN_VALUES)) {
+          ) {
         hasFetched = true;
         KnownValues.read(local, row.key(), known -> fetchRest(row, known));
         return;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GenerationRules {
   private volatile BooleanSupplier hasRegions = () -> false;
-  private volatile BooleanSupplier keepsHistories = () -> false;
+  
   private volatile Predicate<Key> hasFinalDeletion = _ -> false;
   private volatile Predicate<Key> hasCounterRule = _ -> false;
 
@@ -55,16 +55,8 @@ public final class GenerationRules {
       @Nullable VectorClock seen,
       long nowMillis) {}
 
-  /**
-   * Sets the tests for when writes get notes.
-   *
-   * @param regions whether the cluster has several regions
-   * @param histories whether all nodes can read a {@link CausalHistory}, and the tally of a counter
-   */
-  public void applyWhile(BooleanSupplier regions, BooleanSupplier histories) {
-    hasRegions = regions;
-    keepsHistories = histories;
-  }
+  /** Sets the test for whether the cluster has several regions, so that writes get notes. */
+public void applyWhile(BooleanSupplier regions) { hasRegions = regions; }
 
   /** Sets the keys whose deletion beats all concurrent updates. */
   public void finalDeletionOf(Predicate<Key> keys) {
@@ -78,12 +70,7 @@ public final class GenerationRules {
 
   /** Whether the increments of a key merge as such. */
   public boolean sumsCounters(Key key) {
-    return hasCounterRule.test(key) && hasRegions.getAsBoolean() && keepsHistories();
-  }
-
-  /** Whether the upgrade is complete after which rows get histories, and effects keep TTLs. */
-  public boolean keepsHistories() {
-    return keepsHistories.getAsBoolean();
+    return hasCounterRule.test(key) && hasRegions.getAsBoolean() ;
   }
 
   /** Whether writes to a row get the notes. */
@@ -111,15 +98,12 @@ public final class GenerationRules {
 
   /** A new version with its notes, and with the time of creation of its generation. */
   public Entry noted(@Nullable Entry stored, Entry written, Write write) {
-    boolean hasHistory =
-        keepsHistories.getAsBoolean() || written.version().generations().history() != null;
+    
     boolean isLive = stored != null && stored.isLive(write.nowMillis());
     boolean creates = !isLive && !written.isTombstone() && write.kind() != Kind.WRITE_BACK;
     boolean isFirm = creates || (isLive && isFirm(write.key(), write.kind()));
     GenerationNotes notes =
-        hasHistory
-            ? written.version().generations().with(historyAfter(stored, written, write, isFirm))
-            : format10NotesAfter(stored, written, write, isFirm);
+        written.version().generations().with(historyAfter(stored, written, write, isFirm));
     long created = written.createdMillis();
     if (creates) {
       created = notes.next(write.nowMillis());
@@ -129,7 +113,7 @@ public final class GenerationRules {
       created = stored.createdMillis(); // the key stays lapsed
     }
     // with a history, no ended generation can leave its TTL, so a creation need not outbid that
-    boolean hasNoTtl = hasHistory && creates && write.keepsExpiry() && !written.hasExpiry();
+    boolean hasNoTtl = creates && write.keepsExpiry() && !written.hasExpiry();
     return new Entry(
         written.type(),
         written.version().with(notes),
@@ -185,24 +169,5 @@ public final class GenerationRules {
       return history.withFirm(firm.merge(VectorClock.EMPTY.advance(actor, counter)));
     }
     return write.kind() == Kind.NO_ADDITION ? history : history.withYielding(actor, counter);
-  }
-
-  private static GenerationNotes format10NotesAfter(
-      @Nullable Entry stored, Entry written, Write write, boolean isFirm) {
-    GenerationNotes notes = written.version().generations();
-    long actor = write.actor();
-    long generation = stored == null ? 0 : stored.createdMillis();
-    if (write.kind() == Kind.WRITE_BACK) {
-      if (stored != null && LeaseActors.isLease(actor)) {
-        return notes; // its version shows no change
-      }
-    } else if (write.kind() == Kind.DELETION) {
-      notes = notes.withDeleted(generation);
-    } else if (stored != null && !stored.isLive(write.nowMillis())) {
-      notes = notes.withLapsed(generation);
-    }
-    VectorClock firm =
-        isFirm ? written.version().clock() : Entry.versionOf(stored).history().firm();
-    return notes.withFirmWrite(actor, firm.counterOf(actor));
   }
 }

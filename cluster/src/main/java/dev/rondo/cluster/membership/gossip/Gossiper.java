@@ -37,7 +37,7 @@ final class Gossiper {
   private final StatePackets statePackets;
   private final Refutation refutation;
   private final OutdatedNodes outdated;
-  private final IntSupplier clusterVersion;
+  
   private final long intervalNanos;
   private final List<Outgoing> out = new ArrayList<>();
   private long lastTickNanos;
@@ -62,7 +62,7 @@ final class Gossiper {
     this.statePackets = new StatePackets(config.maxMembers());
     this.refutation = new Refutation(table, config.refuteIntervalMillis());
     this.outdated = new OutdatedNodes(config.maxMembers(), clusterVersion);
-    this.clusterVersion = clusterVersion;
+    
     this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(config.intervalMillis());
     this.lastTickNanos = nowNanos;
     this.suspicionsSentNanos = nowNanos - intervalNanos;
@@ -108,7 +108,7 @@ final class Gossiper {
     forgetSilentStrangers();
     applyChanges(nowNanos);
     List<NodeAddress> to =
-        new ArrayList<>(isByRegion() ? peers.membersByRegion() : peers.members());
+        new ArrayList<>(peers.membersByRegion());
     to.addAll(peers.suspects(1));
     to.addAll(peers.seed());
     for (NodeAddress peer : to) {
@@ -117,10 +117,6 @@ final class Gossiper {
               peer, outdated.isAt(peer) ? exchange.askForAll(shared) : exchange.open(shared)));
     }
     return finish(nowNanos);
-  }
-
-  private boolean isByRegion() {
-    return Feature.GOSSIP_BY_REGION.isIn(clusterVersion.getAsInt());
   }
 
   private void forgetSilentStrangers() {
@@ -193,7 +189,7 @@ final class Gossiper {
     NodeAddress to = digest.sender();
     exchange.fit(comparison.give()).ifPresent(delta -> out.add(new Outgoing(to, delta)));
     boolean stateIsOld = shared.isOlderThan(digest.epoch(), digest.tieBreak());
-    boolean isFar = isByRegion() && peers.isFar(from);
+    boolean isFar =  peers.isFar(from);
     boolean hasNews = !comparison.rows().isEmpty() && (!isFar || exchange.differsMuch(digest));
     if (!digest.answer() && (hasNews || stateIsOld)) {
       out.add(new Outgoing(to, exchange.answer(comparison.rows(), shared)));

@@ -62,7 +62,7 @@ final class OutdatedNodes {
           lowestVersion(),
           lowestVersion() > ClusterVersion.PREVIOUS
               ? "The upgrade of this cluster is complete: start that node with this version"
-              : "Upgrade all nodes to release 0.3.0 first, or stop the whole cluster and start"
+              : "Upgrade all nodes to release 0.4.0 first, or stop the whole cluster and start"
                   + " all nodes with this version");
     }
   }

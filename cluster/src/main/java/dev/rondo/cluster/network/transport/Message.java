@@ -45,7 +45,7 @@ public sealed interface Message
           RecoveryMessages.RollbackCounter,
           RecoveryMessages.Recover,
           RegionMessages.Envelope,
-          RegionMessages.AskProgress,
+          
           RegionMessages.AskReport,
           RegionMessages.CompareSlots {
     long id();
@@ -93,7 +93,7 @@ public sealed interface Message
           RepairMessages.HashesReply,
           RepairMessages.VersionsReply,
           RecoveryMessages.RollbackCounterReply,
-          RegionMessages.Progress,
+          
           RegionMessages.Report,
           RegionMessages.ComparedSlots {
     /** Whether it may show an uncommitted change of the replying node. Is not transmitted. */

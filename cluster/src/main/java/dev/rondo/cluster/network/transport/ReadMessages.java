@@ -89,7 +89,7 @@ public interface ReadMessages {
    */
   record ReadReply(long id, Status status, byte @Nullable [] row, long term) implements Reply {
     private static final int HAS_ROW = 1;
-    private static final int HAS_LEASEHOLDER = 2;
+    
     private static final int HAS_TERM = 4;
 
     static final Kind<ReadReply, MessageReader> KIND =
@@ -117,10 +117,7 @@ public interface ReadMessages {
     private static ReadReply read(MessageReader in) {
       long id = in.varint();
       Status status = in.status();
-      int parts = in.below(HAS_TERM + HAS_LEASEHOLDER);
-      if ((parts & HAS_LEASEHOLDER) != 0) {
-        var _ = in.node(); // release 0.1.0 sends it to readers that gossip has not named yet
-      }
+      int parts = in.below(HAS_TERM + HAS_ROW + 1);
       long term = (parts & HAS_TERM) == 0 ? 0 : in.hybridTime();
       return new ReadReply(id, status, (parts & HAS_ROW) == 0 ? null : in.tail(), term);
     }

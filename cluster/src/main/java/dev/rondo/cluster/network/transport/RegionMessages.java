@@ -63,52 +63,6 @@ public interface RegionMessages {
                             WriteMessages.Batch.KIND))));
   }
 
-  /** Asks a member for its {@link Progress}, in a cluster of version 11. */
-  record AskProgress(long id) implements Request {
-    static final Kind<AskProgress, MessageReader> KIND =
-        new Kind<>(92, (m, out) -> out.varint(m.id), in -> new AskProgress(in.varint()));
-  }
-
-  /**
-   * How far a member has sent its writes to the asking node's region, and received those of others.
-   *
-   * @param stream changes when writes may be missing from what it sends: at its start, and when it
-   *     drops a hint
-   * @param backlogMillis the age of its oldest write that the region has not confirmed
-   * @param isRecovering whether its copy does not count at the levels of the whole cluster
-   * @param isServing whether its region has caught up since it started
-   * @param lags of the other regions, as far as it knows them
-   */
-  record Progress(
-      long id,
-      long stream,
-      long backlogMillis,
-      boolean isRecovering,
-      boolean isServing,
-      List<Lag> lags)
-      implements Reply {
-    private static final int MAX_REGIONS = 128;
-
-    static final Kind<Progress, MessageReader> KIND =
-        new Kind<>(
-            93,
-            (m, out) ->
-                out.varint(m.id)
-                    .varint(m.stream)
-                    .varint(m.backlogMillis)
-                    .flag(m.isRecovering)
-                    .flag(m.isServing)
-                    .list(m.lags, lag -> out.varint(lag.region).varint(lag.millis)),
-            in ->
-                new Progress(
-                    in.varint(),
-                    in.varint(),
-                    in.counter(),
-                    in.flag(),
-                    in.flag(),
-                    in.list(2, Progress.MAX_REGIONS, () -> new Lag(in.integer(), in.counter()))));
-  }
-
   /** Says that a node has all writes of a region that are older than {@code millis}. */
   record Lag(int region, long millis) {}
 
@@ -155,6 +109,8 @@ public interface RegionMessages {
       List<Lag> lags,
       List<Evidence> evidence)
       implements Reply {
+    private static final int MAX_REGIONS = 128;
+
     static final Kind<Report, MessageReader> KIND =
         new Kind<>(
             95,
@@ -175,7 +131,7 @@ public interface RegionMessages {
                     in.flag(),
                     in.flag(),
                     in.flag(),
-                    in.list(2, Progress.MAX_REGIONS, () -> new Lag(in.integer(), in.counter())),
+                    in.list(2, Report.MAX_REGIONS, () -> new Lag(in.integer(), in.counter())),
                     in.list(3, AskReport.MAX_DOUBTS, () -> Evidence.read(in))));
   }
 

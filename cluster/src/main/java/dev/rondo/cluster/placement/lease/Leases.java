@@ -500,7 +500,7 @@ public final class Leases implements SlotLeases {
                   round,
                   new LeaseMessages.LeaseReply(all.id(), 0, all.changed(), series.slots()));
             } else if (reply instanceof LeaseMessages.LeaseReply full) {
-              series.setKnown(state.has(Feature.LEASE_RENEWALS));
+              series.setKnown(true);
               answered(node, round, full);
             } else {
               series.setKnown(false);
@@ -511,7 +511,7 @@ public final class Leases implements SlotLeases {
           // requests would keep it so.
           @Override
           public void failed(Requests.Failure failure) {
-            series.setKnown(failure == Requests.Failure.LATE && state.has(Feature.LEASE_RENEWALS));
+            series.setKnown(failure == Requests.Failure.LATE );
           }
         });
   }

@@ -71,8 +71,7 @@ public final class DonorRegistration {
    */
   boolean confirm() {
     Topology topology = rings.topology();
-    if (topology == null || !Feature.DONORS_IN_RING.isIn(topology.identity().version())) {
-      return topology != null;
+    if (topology == null) { return false;
     }
     MembershipView view = membership.view();
     Donors donors = rings.donors();

@@ -81,7 +81,7 @@ public RingHolder(NodeId self, StateFile store) {
       value = valueOf(topology, donors);
       if (topology.identity().version() < ClusterVersion.PREVIOUS) {
         LOG.warn(
-            "this cluster is older than the previous release, 0.3.0, so it cannot take a rolling upgrade. Stop all its nodes, and start them with this version");
+            "this cluster is older than the previous release, 0.4.0, so it cannot take a rolling upgrade. Stop all its nodes, and start them with this version");
       }
     }
   }
@@ -215,18 +215,12 @@ public RingHolder(NodeId self, StateFile store) {
     adopt(made, Donors.NONE);
   }
 
-  /** Merges donors into the stored ones, if the cluster version has that feature. */
+  /** Merges donors into the stored ones. */
   synchronized void record(Donors more) {
     Topology current = topology;
-    if (current != null && !merged(current, donors, more).equals(donors)) {
-      keep(current, merged(current, donors, more));
+    if (current != null && !donors.merged(more).equals(donors)) {
+      keep(current, donors.merged(more));
     }
-  }
-
-  private static Donors merged(Topology topology, Donors some, Donors more) {
-    return Feature.DONORS_IN_RING.isIn(topology.identity().version())
-        ? some.merged(more)
-        : Donors.NONE;
   }
 
   private synchronized void adopt(Topology newer, Donors offered) {
@@ -262,7 +256,7 @@ if (!newer.supersedes(before)) { record(offered); return; }
         before == null || isSameCluster
             ? donors
             : donors.carriedTo(newer, offered).merged(Donors.of(followers.apply(before.ring())));
-    keep(newer, merged(newer, own, offered));
+    keep(newer, own.merged(offered));
     if (before != null && before.contains(self) && !newer.contains(self) && newer.follows(before)) {
       dismissed = true;
     }

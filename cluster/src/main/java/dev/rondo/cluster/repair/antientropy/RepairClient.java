@@ -120,7 +120,7 @@ final class RepairClient {
 
   /** Requests an entry with its contents, or the offer of a large one; null when there is none. */
   void entry(NodeId peer, Key key, Completion<@Nullable Entry> done) {
-    if (purpose == Purpose.OTHER_REGION && state.has(Feature.KNOWN_VALUES)) {
+    if (purpose == Purpose.OTHER_REGION ) {
       KnownValues.read(local, key, known -> entry(peer, key, known, done));
     } else {
       entry(peer, key, KnownValues.NONE, done);

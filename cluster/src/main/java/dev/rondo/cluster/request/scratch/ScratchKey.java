@@ -50,7 +50,7 @@ final class ScratchKey {
   private final VectorClock changes;
   private final long endMillis;
   private final boolean isUndoable;
-  private final boolean mayKeepExpiry;
+  
   
 /** Whether a deletion is a change even if the key was absent. */
 private boolean notesDeletion;
@@ -76,17 +76,16 @@ private boolean notesDeletion;
   /**
    * @param held the key's row; the copy closes it
    * @param isUndoable whether an undo of a flush may add to the key, unless it is replaced
-   * @param mayKeepExpiry whether all nodes can decode an effect that leaves the TTL alone
    * @param sumsCounters whether the key's increments add up between regions
    */
   ScratchKey(
       StoreTransaction.Held held,
       long nowMillis,
       boolean isUndoable,
-      boolean mayKeepExpiry,
+      
       boolean sumsCounters) {
     this.subtotals = sumsCounters ? new LinkedHashSet<>() : null;
-    this.mayKeepExpiry = mayKeepExpiry;
+    
     this.isUndoable = isUndoable;
     
     Entry stored = held.entry();
@@ -296,8 +295,7 @@ private boolean notesDeletion;
    */
   private Change.Effect replacement(Change.Effect effect, @Nullable Entry before, Entry after) {
     boolean keepsExpiry =
-        mayKeepExpiry
-            && expiry == null
+         expiry == null
             && (contents == null || Change.keepsExpiry(contents))
             && Change.keepsExpiry(effect);
     if (effect instanceof Change.Edit edit) {

@@ -304,7 +304,7 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
               nowMillis,
               
               versions.undoWindow().isOpen(key.database()),
-              versions.mayKeepExpiry(),
+              
               versions.sumsCounters(key));
       keys.put(key, copy);
       if (retried != null) {

@@ -52,7 +52,7 @@ final class LeaseholderCodec {
   private static final int EXPIRE = 5;
   private static final int UPDATE_STRING = 6;
 
-  /** A flag in the code of an effect that leaves the TTL alone; used from cluster version 12 on. */
+  /** A flag in the code of an effect that leaves the TTL alone. */
   private static final int KEEPS_EXPIRY = 0x80;
 
   /** A flag in the code of an effect whose values are each followed by an increment. */

@@ -228,8 +228,7 @@ sealed interface LeaseholderRequest {
                     in.lockOwner,
                     LeaseholderCodec.withChanges(
                         LeaseholderCodec.key(in),
-                        RowVersion.ofCounters(in.clock())
-                            .changes(), // release 0.3.0 sends notes, too
+                        in.clock(),
                         Entry.NO_EXPIRY,
                         in),
                     in.flag()));

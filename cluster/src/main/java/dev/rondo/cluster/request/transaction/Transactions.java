@@ -304,7 +304,7 @@ public final class Transactions implements OpenTransaction.Factory {
     attempts.tick(nowNanos);
     // a write that gets its key at the last moment still needs its fence and its replicas
     long earlyNanos =
-        state.has(Feature.WAITS_FOR_LARGE_COMMANDS) ? deadlines.timeoutNanos() * 3 / 4 : 0;
+        deadlines.timeoutNanos() * 3 / 4;
     holdings.tick(nowNanos, earlyNanos);
     intents.tick(nowNanos, earlyNanos, local.locks(state.region()));
     tables.tick(nowNanos);

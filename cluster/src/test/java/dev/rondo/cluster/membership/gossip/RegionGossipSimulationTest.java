@@ -26,14 +26,14 @@ final class RegionGossipSimulationTest {
   /**
    * @param sizes of the regions, such as "3+1"
    */
-  private static Cluster regions(Simulation simulation, String sizes, int clusterVersion) {
+  private static Cluster regions(Simulation simulation, String sizes) {
     Cluster cluster = new Cluster(simulation, Cluster.CONFIG);
     String[] regions = sizes.split("\\+", -1);
     for (int region = 0; region < regions.length; region++) {
       for (int i = 0; i < Integer.parseInt(regions[region]); i++) {
         Peer added = cluster.add(cluster.peers.size() + 1L, List.of(Members.address(1)));
         added.dataCentre = "region" + region;
-        added.shared.clusterVersion = clusterVersion;
+        
         for (Peer other : cluster.peers) {
           if (!other.dataCentre.equals(added.dataCentre)) {
             cluster.network.setQuality(added.node, other.node, WAN);
@@ -47,11 +47,11 @@ final class RegionGossipSimulationTest {
     return cluster;
   }
 
-  private static long detectionMillis(String sizes, int clusterVersion) {
+  private static long detectionMillis(String sizes) {
     long nanos = 0;
     for (int seed = 1; seed <= FAILURES; seed++) {
       Simulation simulation = new Simulation(seed);
-      Cluster cluster = regions(simulation, sizes, clusterVersion);
+      Cluster cluster = regions(simulation, sizes);
       Peer vanished = cluster.peer(seed % cluster.peers.size());
       vanished.node.vanish();
       long began = simulation.nowNanos();
@@ -64,9 +64,7 @@ final class RegionGossipSimulationTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"1+1", "3+1", "1+1+1", "3+3", "3+3+3", "8+8"})
-  void failuresAreDetectedAsSoonAsWithRandomPeers(String sizes) {
-    assertThat(detectionMillis(sizes, ClusterVersion.CURRENT))
-        .isLessThan(detectionMillis(sizes, ClusterVersion.PREVIOUS) + NOISE_MILLIS);
+  void failuresAreDetectedAsSoonAsWithRandomPeers(String sizes) { assertThat(detectionMillis(sizes)).isLessThan(@@LIMIT + NOISE_MILLIS);
   }
 
   @ParameterizedTest
@@ -75,7 +73,7 @@ final class RegionGossipSimulationTest {
     Seeds.run(
         Seeds.count(3, 40),
         simulation -> {
-          Cluster cluster = regions(simulation, sizes, ClusterVersion.CURRENT);
+          Cluster cluster = regions(simulation, sizes);
           cluster.peer(0).node.vanish();
           cluster.peer(1).node.vanish();
           simulation.always(
@@ -91,7 +89,7 @@ final class RegionGossipSimulationTest {
     Seeds.run(
         Seeds.count(1, 10),
         simulation -> {
-          Cluster cluster = regions(simulation, sizes, ClusterVersion.CURRENT);
+          Cluster cluster = regions(simulation, sizes);
           int size = cluster.peers.size() / 3;
           for (Peer from : cluster.peers.subList(0, size)) {
             for (Peer to : cluster.peers.subList(size, 2 * size)) {
@@ -110,7 +108,7 @@ final class RegionGossipSimulationTest {
     Seeds.run(
         Seeds.count(3, 40),
         simulation -> {
-          Cluster cluster = regions(simulation, "9+1", ClusterVersion.CURRENT);
+          Cluster cluster = regions(simulation, "9+1");
           Peer apart = cluster.peer(0);
           cluster.peers.subList(1, 9).forEach(near -> cluster.network.cut(apart.node, near.node));
           simulation.always("it suspects nobody", () -> apart.view().live().size() == 10);

@@ -127,11 +127,7 @@ final class MessageCodecTest {
         new Golden(
             new RegionMessages.Import(new WriteMessages.Batch(1, 9, 1, new byte[] {7})),
             "015b01" + "10010901/07"),
-        new Golden(new RegionMessages.AskProgress(1), "015c01/"),
-        new Golden(
-            new RegionMessages.Progress(
-                1, 2, 3, false, true, List.of(new RegionMessages.Lag(4, 5))),
-            "015d0102030001010405/"),
+        
         new Golden(
             new RegionMessages.AskReport(1, List.of(new RegionMessages.Doubt(2, new NodeId(3)))),
             "015e01010203/"),

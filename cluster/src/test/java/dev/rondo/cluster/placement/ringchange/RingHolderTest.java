@@ -149,18 +149,6 @@ final class RingHolderTest {
   }
 
   @Test
-  void thePreviousReleaseCanReadTheRingUntilTheUpgradeIsComplete() {
-    KeptInMemory saved = new KeptInMemory();
-    RingHolder holder = new RingHolder(SELF, saved);
-    holder.propose(OLD);
-
-    holder.record(Donors.of(List.of(DONOR)));
-
-    assertThat(saved.load()).isEqualTo(RingCodec.encode(OLD)).isEqualTo(holder.current().bytes());
-    assertThat(holder.current().tieBreak()).isEqualTo(OLD.proposer().actor());
-  }
-
-  @Test
   void theDiskFormatRisesBeforeTheVersionIsVisibleAndAfterARestart() {
     KeptInMemory saved = new KeptInMemory();
     RingHolder holder = new RingHolder(SELF, saved);

@@ -41,8 +41,7 @@ public final class ClusterWideSettings implements ConfigSetListener {
   private static final int GOSSIP_MILLIS = 1_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterWideSettings.class);
-  private static final String COUNTERS_NEED_UPGRADE =
-      "counter=sum needs a cluster whose rolling upgrade is complete";
+  
 
   private static final String EVENTS = MonitoringSettings.NOTIFY_KEYSPACE_EVENTS.name();
 
@@ -55,9 +54,6 @@ public final class ClusterWideSettings implements ConfigSetListener {
 
   @GuardedBy("this")
   private @Nullable Item appliedEvents;
-
-  /** Used only by the thread that ticks. */
-  private boolean hasWarnedOfCounters;
 
   public ClusterWideSettings(
       Config config,
@@ -73,7 +69,7 @@ public final class ClusterWideSettings implements ConfigSetListener {
     this.exchange = exchange;
     this.users = users;
     config.onChange(ClusterSettings.KEEP_TOGETHER, this::keepTogether);
-    config.onChange(StorageSettings.CONSISTENCY_PATTERN, this::requireCounters);
+    
   }
 
   /** Call this after the shared settings have started, so that CONFIG SET is applied after them. */
@@ -99,27 +95,7 @@ public final class ClusterWideSettings implements ConfigSetListener {
   /** To be called a few times a second. */
   public void tick() {
     followRing();
-    if (!hasWarnedOfCounters && needsUpgrade(config.get(StorageSettings.CONSISTENCY_PATTERN))) {
-      hasWarnedOfCounters = true;
-      LOG.warn("consistency-pattern: {}; until then the rule has no effect", COUNTERS_NEED_UPGRADE);
-    }
-  }
-
-  /** A node that shared the rule has seen the upgrade complete, maybe before this one. */
-  private void requireCounters(List<ConsistencyRule> rules) {
-    String name = StorageSettings.CONSISTENCY_PATTERN.name();
-    Item shared = metadata.item(Namespace.SETTINGS, name);
-    if (needsUpgrade(rules)
-        && (shared == null || !config.format(name).orElseThrow().equals(shared.text()))) {
-      throw ConfigException.rejected(name, COUNTERS_NEED_UPGRADE);
-    }
-  }
-
-  private boolean needsUpgrade(List<ConsistencyRule> rules) {
-    Topology topology = node.topology();
-    return topology != null
-        && !Feature.CAUSAL_HISTORIES.isIn(topology.identity().version())
-        && rules.stream().anyMatch(rule -> Boolean.TRUE.equals(rule.sumsCounters()));
+    
   }
 
   @Override

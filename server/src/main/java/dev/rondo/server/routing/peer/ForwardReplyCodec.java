@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 public final class ForwardReplyCodec {
   private static final int TOUCHED = 0;
   private static final int DONE = 1;
-  private static final int FAILED = 2;
+  
 
   private static final int MAX_ERROR_BYTES = 4096;
   private static final int MAX_KEY_BYTES = 512 << 20;
@@ -59,13 +59,8 @@ public final class ForwardReplyCodec {
     return out.list(lengths, out::varint).raw(replies).done();
   }
 
-  /**
-   * Encodes the reply to a transaction that failed.
-   *
-   * @param withOutcome whether the cluster has {@link Feature#WRITE_OUTCOMES}
-   */
-  public static byte[] failed(CommandException error, boolean withOutcome) {
-    int status = withOutcome ? ForwardedErrors.statusOf(error.outcome()) : FAILED;
+  /** Encodes the reply to a transaction that failed. */
+public static byte[] failed(CommandException error) { int status = ForwardedErrors.statusOf(error.outcome());
     byte[] text = error.reply().getBytes(StandardCharsets.ISO_8859_1);
     int length = Math.min(text.length, MAX_ERROR_BYTES);
     return begin().u8(status).varint(length).raw(text, length).done();
@@ -79,7 +74,7 @@ public final class ForwardReplyCodec {
     return switch (status) {
       case TOUCHED -> new TransactionReply.Touched();
       case DONE -> new TransactionReply.Done(replies(in));
-      case FAILED, ForwardedErrors.NOT_APPLIED, ForwardedErrors.UNKNOWN ->
+      case  ForwardedErrors.NOT_APPLIED, ForwardedErrors.UNKNOWN ->
           new TransactionReply.Failed(
               ForwardedErrors.failureOf(status, Bytes.text(in.bytes(MAX_ERROR_BYTES))));
       default -> throw new MalformedMessageException("unknown outcome");

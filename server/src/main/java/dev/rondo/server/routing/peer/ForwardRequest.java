@@ -261,24 +261,7 @@ public sealed interface ForwardRequest {
   }
 
   /**
-   * Consecutive commands of a client, to be run as one; answered with a {@link TransactionReply}.
-   */
-  record Batch(Caller caller, List<byte[][]> commands) implements OfClient {
-    static final Kind<Batch, RequestReader> KIND =
-        new Kind<>(
-            79,
-            (m, out) -> m.caller.write(out).commands(m.commands),
-            in -> new Batch(Caller.read(in), in.list(2, Integer.MAX_VALUE, in::arguments)));
-
-    @Override
-    public OfClient map(UnaryOperator<byte[][]> command) {
-      return new Batch(caller, Lists.map(commands, command));
-    }
-  }
-
-  /**
-   * A {@link Batch} that may end after any of its members; the reply then covers only the members
-   * that ran.
+   * Consecutive commands of a client, to be run as one; answered with a {@link TransactionReply}. It may end after any of its members, and the reply then covers only those that ran.
    *
    * @param members each is one command, or the commands of a MULTI
    */

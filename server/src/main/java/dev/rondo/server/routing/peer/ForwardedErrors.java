@@ -18,18 +18,11 @@ public final class ForwardedErrors {
   static final int NOT_APPLIED = 3;
   static final int UNKNOWN = 4;
 
-  /**
-   * The codes that release 0.3.0 gives only to a command without effect. MISCONF is not one of
-   * them, because it also stands for a failed disk.
-   */
-  private static final Set<String> NOT_APPLIED_IN_PREVIOUS_RELEASE =
-      Set.of("BUSY", "CLUSTERDOWN", "CROSSSLOT", "EXECABORT", "WRONGTYPE");
-
   private static final String END_OF_LINE = "\r\n";
 
   private ForwardedErrors() {}
 
-  /** Encodes an error reply with its outcome; needs {@link Feature#WRITE_OUTCOMES}. */
+  /** Encodes an error reply with its outcome. */
   public static byte[] encode(byte[] reply, WriteOutcome outcome) {
     return new FieldWriter().u8(statusOf(outcome)).raw(reply).done();
   }
@@ -62,15 +55,5 @@ public final class ForwardedErrors {
     return outcome == WriteOutcome.NOT_APPLIED ? NOT_APPLIED : UNKNOWN;
   }
 
-  /**
-   * Converts an error to an exception with its outcome. A status without an outcome was sent before
-   * the end of a rolling upgrade; the error code then decides.
-   */
-  static CommandException failureOf(int status, String error) {
-    CommandException refusal = new CommandException(error);
-    boolean isRefusal =
-        status == NOT_APPLIED
-            || (status != UNKNOWN && NOT_APPLIED_IN_PREVIOUS_RELEASE.contains(refusal.code()));
-    return isRefusal ? refusal : new CommandException(error, WriteOutcome.UNKNOWN);
-  }
+  static CommandException failureOf(int status, String error) { return new CommandException(error, status == NOT_APPLIED ? WriteOutcome.NOT_APPLIED : WriteOutcome.UNKNOWN); }
 }

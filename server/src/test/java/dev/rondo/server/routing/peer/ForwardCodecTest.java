@@ -127,8 +127,6 @@ final class ForwardCodecTest {
 
   @Test
   void goldenRequests() {
-    assertThat(hex(ForwardCodec.encode(new ForwardRequest.Batch(CALLER, List.of(SET, SET)))))
-        .isEqualTo("014f" + CALLER_HEX + "02" + SET_HEX + SET_HEX);
     List<List<byte[][]>> members = List.of(List.<byte[][]>of(SET), List.of(SET, SET));
     assertThat(hex(ForwardCodec.encode(new ForwardRequest.DivisibleBatch(CALLER, members))))
         .isEqualTo("0152" + CALLER_HEX + "02" + "01" + SET_HEX + "02" + SET_HEX + SET_HEX);
@@ -203,11 +201,10 @@ final class ForwardCodecTest {
         .isEqualTo("0101" + "02" + "0504" + "2b4f4b0d0a" + "3a310d0a");
     CommandException refusal = new CommandException("ERR x");
     CommandException unknown = new CommandException("ERR x", WriteOutcome.UNKNOWN);
-    assertThat(hex(ForwardReplyCodec.failed(refusal, false)))
-        .isEqualTo("0102" + "05" + "4552522078");
-    assertThat(hex(ForwardReplyCodec.failed(refusal, true)))
+    
+    assertThat(hex(ForwardReplyCodec.failed(refusal)))
         .isEqualTo("0103" + "05" + "4552522078");
-    assertThat(hex(ForwardReplyCodec.failed(unknown, true)))
+    assertThat(hex(ForwardReplyCodec.failed(unknown)))
         .isEqualTo("0104" + "05" + "4552522078");
     assertThat(hex(ForwardedErrors.encode(Bytes.of("-E\r\n"), WriteOutcome.NOT_APPLIED)))
         .isEqualTo("03" + "2d450d0a");
@@ -308,7 +305,7 @@ final class ForwardCodecTest {
     byte[] bytes = ForwardReplyCodec.done(Bytes.of("+OK\r\n:1\r\n"), List.of(5L, 4L));
     TransactionReply.Done done = (TransactionReply.Done) ForwardReplyCodec.decodeTransaction(bytes);
     assertThat(done.replies()).containsExactly(Bytes.of("+OK\r\n"), Bytes.of(":1\r\n"));
-    byte[] failed = ForwardReplyCodec.failed(new CommandException("ERR x"), false);
+    byte[] failed = ForwardReplyCodec.failed(new CommandException("ERR x"));
     assertThat(((TransactionReply.Failed) ForwardReplyCodec.decodeTransaction(failed)).error())
         .hasMessage("ERR x");
   }
