@@ -26,15 +26,25 @@ jobs:
     env:
       LANG: C.UTF-8
     steps:
-      - name: Install Java, Maven and Git
+      - name: Install Git
         run: |
           apt-get -qq update
-          apt-get -qq install --no-install-recommends ca-certificates git maven openjdk-17-jdk-headless
+          apt-get -qq install --no-install-recommends ca-certificates git
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # the upgrade tests build earlier releases
           persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none

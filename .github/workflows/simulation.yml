@@ -13,14 +13,17 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 330 # the last seeds and their reductions end after the search
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - name: Search with fresh seeds
         shell: bash # with pipefail
         run: scripts/simulate --minutes 240 --keep-going | tee simulation.log

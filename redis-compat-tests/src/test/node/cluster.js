@@ -16,8 +16,8 @@ async function collect(pages) {
   return keys;
 }
 
-async function ioredis() {
-  const { Cluster } = await import("ioredis");
+async function ioredis(module) {
+  const { Cluster } = await import(module);
   const connect = async (options) => {
     const cluster = new Cluster([{ host, port }], options).on("error", ignore);
     await cluster.ping();
@@ -38,8 +38,8 @@ async function ioredis() {
   };
 }
 
-async function nodeRedis() {
-  const { createCluster } = await import("redis");
+async function nodeRedis(module) {
+  const { createCluster } = await import(module);
   const connect = (options) =>
     createCluster({ rootNodes: [{ socket: { host, port } }], ...options }).on("error", ignore).connect();
   const client = await connect({});
@@ -82,7 +82,14 @@ async function glide() {
   };
 }
 
-const library = await { ioredis, "node-redis": nodeRedis, "valkey-glide": glide }[process.argv[2]]();
+const libraries = {
+  ioredis: () => ioredis("ioredis"),
+  "ioredis-5": () => ioredis("ioredis-5"),
+  "node-redis": () => nodeRedis("redis"),
+  "node-redis-5": () => nodeRedis("redis-5"),
+  "valkey-glide": glide,
+};
+const library = await libraries[process.argv[2]]();
 library.takeMessages = () => messages.splice(0);
 for await (const line of createInterface({ input: process.stdin })) {
   const [operation, argument] = line.split(" ");
