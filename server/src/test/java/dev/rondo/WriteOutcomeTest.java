@@ -27,7 +27,6 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -169,9 +168,6 @@ final class WriteOutcomeTest {
         .allMatch(received -> received.outcome() == WriteOutcome.of(failure))
         .allMatch(received -> received.reply().equals(error.reply()));
   }
-
-  @ParameterizedTest
-  @CsvSource({
 
   private static CommandException ofTransaction(CommandException error) {
     byte[] answer = ForwardReplyCodec.failed(error);

@@ -3,7 +3,8 @@ package dev.rondo.cluster;
 /**
  * Something that the previous release cannot read: a message, a field or a stored form. A node uses
  * it only when the {@link ClusterVersion} has it, so every node can be downgraded until then. Nodes
- * learn of a new version at different moments, so receivers always accept the new form. A feature may choose an encoding or withhold a message, but never select a second algorithm.
+ * learn of a new version at different moments, so receivers always accept the new form. A feature
+ * may choose an encoding or withhold a message, but never select a second algorithm.
  */
 public enum Feature {
   ;

@@ -101,16 +101,20 @@ class MembersTest {
 
   @Test
   void onlyTheSecretAdmitsANewNode() {
-String seed = seeds("127.0.0.1", 1);
-RondoProcess first = start(0, seed, "--requirepass", "right");
-try (RawClient admin = first.connect()) { admin.call("AUTH", "right");
-RondoProcess stranger = start(1, seed, "--requirepass", "right", "--cluster-secret", "another");
-awaitLog(stranger, "the cluster's secret is different");
-assertThat(admin.call("CLUSTER", "MEMBERS").children()).hasSize(1);
-dismiss(stranger);
+    String seed = seeds("127.0.0.1", 1);
+    RondoProcess first = start(0, seed, "--requirepass", "right");
+    try (RawClient admin = first.connect()) {
+      admin.call("AUTH", "right");
+      RondoProcess stranger =
+          start(1, seed, "--requirepass", "right", "--cluster-secret", "another");
+      awaitLog(stranger, "the cluster's secret is different");
+      assertThat(admin.call("CLUSTER", "MEMBERS").children()).hasSize(1);
+      dismiss(stranger);
 
-start(2, seed, "--requirepass", "right");
-await(() -> upNodes(admin) == 2); } }
+      start(2, seed, "--requirepass", "right");
+      await(() -> upNodes(admin) == 2);
+    }
+  }
 
   @Test
   void seedsWhoseNamesResolveLateFoundOneCluster(@TempDir Path directory) throws IOException {

@@ -112,7 +112,7 @@ final class Core {
     this.timers = new Timers(world.nanoClock(), quickTimer::keepRunning);
     DelayProbe delays = new DelayProbe(timers, world.eventLoops(), world.store());
     this.state = new NodeState(self, rings, membership, newSlots, absences, delays);
-    
+
     this.shares = new ShareKeeper(settings.shares(), membership, delays, this::isInRing);
     this.relayRoutes = new RelayRoutes(self, transport, requests, timers);
 

@@ -1,6 +1,5 @@
 package dev.rondo.cluster.node;
 
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Timers;
 import dev.rondo.cluster.data.flush.FlushDrain;
@@ -92,9 +91,7 @@ final class DataPath {
             world.hints());
     cluster.keyspace.exportTo(streams.ofCluster());
     region.keyspace.exportTo(streams.ofRegion());
-    local
-        .generations()
-        .applyWhile(() -> state.regions().exist());
+    local.generations().applyWhile(() -> state.regions().exist());
     local.others(new PeerCopies(state, local, requests, timers, timeoutMillis));
     this.hintDelivery =
         new HintDelivery(state, local, world.hints(), requests, timers, timeoutMillis);

@@ -1,6 +1,5 @@
 package dev.rondo.cluster.region;
 
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.network.transport.RegionMessages.Doubt;
@@ -82,9 +81,9 @@ final class GapRepair {
 
   private boolean leads() {
     return state.regions().nodes().stream()
-            .filter(reports::counts)
-            .findFirst()
-            .equals(Optional.of(state.self()));
+        .filter(reports::counts)
+        .findFirst()
+        .equals(Optional.of(state.self()));
   }
 
   /** The comparison that this node leads, which may begin with this call; null for none. */
@@ -97,8 +96,7 @@ final class GapRepair {
 
   private @Nullable RegionComparison due() {
     long now = now();
-    List<NodeId> sources =
-        reports.sources();
+    List<NodeId> sources = reports.sources();
     if (watermarks.missing(sources, now).isEmpty()) {
       completeMillis = now;
       return null;

@@ -1,7 +1,6 @@
 package dev.rondo.cluster.region;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.network.peer.ReplyCallback;
 import dev.rondo.cluster.network.transport.ConnectionClass;
@@ -68,9 +67,7 @@ final class RegionComparison {
   /** The leaseholder may have returned after the beginning, and so be no source. */
   private @Nullable NodeId workerOf(int slot) {
     NodeId coordinator = state.writeCoordinator(slot);
-    return coordinator != null
-            && (sources.contains(coordinator)
-                || state.isCaughtUp(coordinator))
+    return coordinator != null && (sources.contains(coordinator) || state.isCaughtUp(coordinator))
         ? coordinator
         : state.replicas(slot).stream().filter(sources::contains).findFirst().orElse(null);
   }

@@ -1,7 +1,6 @@
 package dev.rondo.cluster.region;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Timers;
@@ -12,16 +11,13 @@ import dev.rondo.cluster.network.transport.ConnectionClass;
 import dev.rondo.cluster.network.transport.Handlers;
 import dev.rondo.cluster.network.transport.Inbox.ReplyTo;
 import dev.rondo.cluster.network.transport.Message;
-import dev.rondo.cluster.network.transport.RegionMessages.AskProgress;
 import dev.rondo.cluster.network.transport.RegionMessages.AskReport;
 import dev.rondo.cluster.network.transport.RegionMessages.CompareSlots;
 import dev.rondo.cluster.network.transport.RegionMessages.ComparedSlots;
 import dev.rondo.cluster.network.transport.RegionMessages.Doubt;
 import dev.rondo.cluster.network.transport.RegionMessages.Evidence;
 import dev.rondo.cluster.network.transport.RegionMessages.Lag;
-import dev.rondo.cluster.network.transport.RegionMessages.Progress;
 import dev.rondo.cluster.network.transport.RegionMessages.Report;
-import dev.rondo.cluster.network.transport.RegionMessages.StreamState;
 import dev.rondo.storage.bytes.SplitMix;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,9 +25,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongFunction;
 import java.util.function.Supplier;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -169,7 +163,7 @@ public final class RegionProgress {
 
   private synchronized RegionLag lagOf(Region region) {
     long upTo = watermarks.upToMillis(region);
-    
+
     boolean isKnown = upTo != RegionWatermark.UNKNOWN;
     return new RegionLag(
         region, now() - (isKnown ? upTo : beganMillis), isKnown, reports.isReachable(region));
@@ -222,7 +216,16 @@ public final class RegionProgress {
     if (node.equals(state.self())) {
       answered.accept(reportFor(node, new AskReport(0, doubts)));
     } else {
-uses.requests().send(node, state.addressOf(node), ConnectionClass.GOSSIP, uses.timers().deadlineIn(TIMEOUT_MILLIS), id -> new AskReport(id, doubts), new ReplyCallback<>(Report.class, answered, () -> {})); } }
+      uses.requests()
+          .send(
+              node,
+              state.addressOf(node),
+              ConnectionClass.GOSSIP,
+              uses.timers().deadlineIn(TIMEOUT_MILLIS),
+              id -> new AskReport(id, doubts),
+              new ReplyCallback<>(Report.class, answered, () -> {}));
+    }
+  }
 
   private synchronized void answered(NodeId node, List<Doubt> doubts, Report report, long millis) {
     noteRecovering(node, report.isRecovering());
@@ -312,7 +315,6 @@ uses.requests().send(node, state.addressOf(node), ConnectionClass.GOSSIP, uses.t
   public void addHandlers(Handlers<Message, NodeId, ReplyTo> table) {
     table
         .on(AskReport.class, (from, asked, replyTo) -> replyTo.send(reportFor(from, asked)))
-        
         .on(
             CompareSlots.class,
             (from, asked, replyTo) ->

@@ -2,7 +2,6 @@ package dev.rondo.cluster.region;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.AllOf;
@@ -127,7 +126,7 @@ public final class RegionStreams {
   }
 
   private boolean watchesCluster() {
-    return state.regions().exist() ;
+    return state.regions().exist();
   }
 
   private synchronized OpenWatch beginWatch() {

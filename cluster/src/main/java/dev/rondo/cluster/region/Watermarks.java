@@ -1,6 +1,5 @@
 package dev.rondo.cluster.region;
 
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.network.transport.RegionMessages.Doubt;
@@ -61,7 +60,7 @@ final class Watermarks {
       byScope.put(region.number(), watermark);
     }
     Ring ring = regions.ring();
-    if (ring != null && regions.exist() ) {
+    if (ring != null && regions.exist()) {
       RegionWatermark watermark = before.getOrDefault(CLUSTER, new RegionWatermark());
       watermark.follow(
           members,

@@ -1,6 +1,4 @@
 package dev.rondo.cluster.model;
-import dev.rondo.storage.version.VectorClock;
-import dev.rondo.storage.version.GenerationNotes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,7 +16,9 @@ import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.HashFields;
 import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.version.GenerationNotes;
 import dev.rondo.storage.version.LeaseActors;
+import dev.rondo.storage.version.VectorClock;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -56,14 +56,16 @@ final class RegionMergeModelTest {
   private record Sent(int to, Entry row, @Nullable EntryDelta delta) {}
 
   private static final class World {
-    final GenerationRules rules; final boolean isFinal;
+    final GenerationRules rules;
+    final boolean isFinal;
     final Entry[] rows = new Entry[2];
     final List<Sent> inFlight = new ArrayList<>();
     String history = "";
     long nowMillis = 1_000_000;
     long termMillis = nowMillis;
     long renewedUntilMillis = nowMillis + TTL_MILLIS;
-    boolean writesFormat10; boolean wasDeleted;
+    boolean writesFormat10;
+    boolean wasDeleted;
     boolean wasCreated;
     boolean wasUpdated;
     long createdMillis;
@@ -74,8 +76,10 @@ final class RegionMergeModelTest {
     }
 
     World(boolean isFinal, Form form) {
-      this.isFinal = isFinal; rules = new GenerationRules();
-      rules.applyWhile(() -> true); writesFormat10 = form != Form.HISTORY;
+      this.isFinal = isFinal;
+      rules = new GenerationRules();
+      rules.applyWhile(() -> true);
+      writesFormat10 = form != Form.HISTORY;
       rules.finalDeletionOf(_ -> isFinal);
       write(
           0,
@@ -86,7 +90,9 @@ final class RegionMergeModelTest {
     }
 
     World(World before, String step) {
-      isFinal = before.isFinal; rules = before.rules; writesFormat10 = before.writesFormat10;
+      isFinal = before.isFinal;
+      rules = before.rules;
+      writesFormat10 = before.writesFormat10;
       System.arraycopy(before.rows, 0, rows, 0, 2);
       inFlight.addAll(before.inFlight);
       history = before.history + step + "; ";
@@ -139,8 +145,11 @@ final class RegionMergeModelTest {
                   rules,
                   nowMillis)
               .written();
-if (writesFormat10) { rows[region] = inFormat10(before, rows[region], change.effect(), LeaseActors.ofRegion(region + 1)); }
-return inFlight.add(
+      if (writesFormat10) {
+        rows[region] =
+            inFormat10(before, rows[region], change.effect(), LeaseActors.ofRegion(region + 1));
+      }
+      return inFlight.add(
           new Sent(
               1 - region,
               rows[region],
@@ -148,20 +157,32 @@ return inFlight.add(
     }
 
     /** A written row with the notes that earlier releases stored in place of a history. */
-Entry inFormat10(@Nullable Entry stored, Entry written, Change.Effect effect, long actor) {
-GenerationNotes notes = Entry.versionOf(stored).generations();
-boolean isLive = stored != null && stored.isLive(nowMillis);
-boolean isWriteBack = effect instanceof Change.Keep;
-boolean creates = !isLive && !written.isTombstone() && !isWriteBack;
-if (effect instanceof Change.Delete) { notes = notes.withDeleted(stored == null ? 0 : stored.createdMillis()); }
-else if (stored != null && !isLive && !isWriteBack) { notes = notes.withLapsed(stored.createdMillis()); }
-if (stored == null || !isWriteBack) {
-boolean isFirm = creates || (isLive && effect instanceof Change.Edit && !isFinal);
-VectorClock firm = isFirm ? written.version().clock() : Entry.versionOf(stored).history().firm();
-notes = notes.withFirmWrite(actor, firm.counterOf(actor)); }
-return new Entry(written.type(), written.version().with(notes), written.expireAtMillis(), creates ? written.version().latest() : written.expiryHybridTime(), creates ? notes.next(nowMillis) : written.createdMillis(), written.elements()); }
+    Entry inFormat10(@Nullable Entry stored, Entry written, Change.Effect effect, long actor) {
+      GenerationNotes notes = Entry.versionOf(stored).generations();
+      boolean isLive = stored != null && stored.isLive(nowMillis);
+      boolean isWriteBack = effect instanceof Change.Keep;
+      boolean creates = !isLive && !written.isTombstone() && !isWriteBack;
+      if (effect instanceof Change.Delete) {
+        notes = notes.withDeleted(stored == null ? 0 : stored.createdMillis());
+      } else if (stored != null && !isLive && !isWriteBack) {
+        notes = notes.withLapsed(stored.createdMillis());
+      }
+      if (stored == null || !isWriteBack) {
+        boolean isFirm = creates || (isLive && effect instanceof Change.Edit && !isFinal);
+        VectorClock firm =
+            isFirm ? written.version().clock() : Entry.versionOf(stored).history().firm();
+        notes = notes.withFirmWrite(actor, firm.counterOf(actor));
+      }
+      return new Entry(
+          written.type(),
+          written.version().with(notes),
+          written.expireAtMillis(),
+          creates ? written.version().latest() : written.expiryHybridTime(),
+          creates ? notes.next(nowMillis) : written.createdMillis(),
+          written.elements());
+    }
 
-boolean receive(int region) {
+    boolean receive(int region) {
       Sent sent = inFlight.stream().filter(each -> each.to() == region).findFirst().orElse(null);
       if (sent == null) {
         return false;

@@ -203,7 +203,8 @@ class ClusterLibrariesTest {
     libraries.put("Lettuce" + suffix, new LettuceLibrary(port, ReadFrom.REPLICA_PREFERRED));
     libraries.put("Redisson" + suffix, new RedissonLibrary(port));
     String script = ExpressApplication.install().resolve("cluster.js").toString();
-    for (String name : List.of("ioredis", "ioredis-5", "node-redis", "node-redis-5", "valkey-glide")) {
+    for (String name :
+        List.of("ioredis", "ioredis-5", "node-redis", "node-redis-5", "valkey-glide")) {
       libraries.put(name + suffix, new ExternalLibrary("node", script, name, "" + port));
     }
     libraries.put(

@@ -61,7 +61,7 @@ class RollingUpgradeTest {
       restartUnderLoad(cluster, first, first::upgrade);
       shareMetadata(cluster, first);
       shareMetadata(cluster, cluster.node(1));
-      
+
       useValues(first);
       restartUnderLoad(cluster, first, () -> first.upgradeTo(Release.PREVIOUS.lib()));
       awaitMetadata(first);
@@ -82,7 +82,6 @@ class RollingUpgradeTest {
       }
       cluster.nodes().forEach(this::awaitOwnCopies);
 
-      
       overwritingKeepsTheTimeOfCreationOnAllReplicas(cluster);
       assertThat(cluster.nodes()).noneMatch(each -> hasLogged(each, "refused node"));
       aNewNodeOfThePreviousReleaseIsRefused(cluster);
@@ -122,7 +121,6 @@ class RollingUpgradeTest {
     }
   }
 
-  
   @Test
   @Tag("slow")
   void twoOlderRegionsAreStoppedAndStartedOnThisVersion() {

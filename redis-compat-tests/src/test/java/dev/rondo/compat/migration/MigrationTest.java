@@ -1,7 +1,7 @@
 package dev.rondo.compat.migration;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RawClient;
@@ -474,13 +474,15 @@ class MigrationTest {
         Files.createDirectory(directory.resolve("appendonlydir"))
             .resolve("appendonly.aof.1.incr.aof"),
         "new");
-    assertThatThrownBy(() -> RondoProcess.start("--dir", directory.toString()).close()).hasStackTraceContaining("rondo import redis://");
-assertThat(directory.toFile().list()).containsOnly("dump.rdb", "appendonlydir");
+    assertThatThrownBy(() -> RondoProcess.start("--dir", directory.toString()).close())
+        .hasStackTraceContaining("rondo import redis://");
+    assertThat(directory.toFile().list()).containsOnly("dump.rdb", "appendonlydir");
   }
 
   @Test
   void nodeOfClusterNamesTheImport() throws IOException {
     Path dump = Files.writeString(directory.resolve("dump.rdb"), "any");
-    assertThatThrownBy(() -> RondoCluster.start(1, "--dir", directory.toString()).close()).hasStackTraceContaining("rondo import " + dump);
+    assertThatThrownBy(() -> RondoCluster.start(1, "--dir", directory.toString()).close())
+        .hasStackTraceContaining("rondo import " + dump);
   }
 }

@@ -40,7 +40,10 @@ public final class QuickStart {
   /** The options that also suit other programs than Rondo. */
   public static final List<String> ANY_PROGRAM =
       List.of(
-          QUICK_COMPILER, "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", "-XX:MetaspaceSize=128m", // no full collection, during which others would suspect a node
+          QUICK_COMPILER,
+          "--enable-native-access=ALL-UNNAMED",
+          "--sun-misc-unsafe-memory-access=allow",
+          "-XX:MetaspaceSize=128m", // no full collection, during which others would suspect a node
           "-Dio.netty.jfr.enabled=false");
 
   private static volatile boolean isPrepared;

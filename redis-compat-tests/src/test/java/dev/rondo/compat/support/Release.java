@@ -18,7 +18,7 @@ public enum Release {
   FIRST_NUMBERED("b733965d"),
 
   /** The last version whose cluster has to be stopped for an upgrade. */
-BEFORE_PREVIOUS("b1369443"),
+  BEFORE_PREVIOUS("b1369443"),
   /** The version that this one talks to. */
   PREVIOUS("9e4e7d4d9");
 

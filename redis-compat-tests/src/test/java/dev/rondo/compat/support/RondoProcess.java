@@ -364,8 +364,12 @@ public final class RondoProcess extends ServerProcess {
       line.addAll(List.of("--warm-up-time", "0")); // it would take most of each restart's time
       line.addAll(List.of("--slow-node-delay", "0")); // the load of the machine decides no test
     }
-    if (options.contains("--seeds") && !options.contains("--cluster-secret")) { line.addAll(List.of("--cluster-secret", "of the tests")); }
-line.addAll(options); return line; }
+    if (options.contains("--seeds") && !options.contains("--cluster-secret")) {
+      line.addAll(List.of("--cluster-secret", "of the tests"));
+    }
+    line.addAll(options);
+    return line;
+  }
 
   @Override
   Optional<Integer> readyPort(String output) {

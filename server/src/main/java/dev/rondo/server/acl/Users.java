@@ -50,7 +50,7 @@ public final class Users {
 
   private final Map<String, Account> accounts = new ConcurrentSkipListMap<>();
   private final Account defaultAccount;
-private volatile @Nullable String whyDefaultStaysOpen;
+  private volatile @Nullable String whyDefaultStaysOpen;
   private final Supplier<String> requiredPassword;
   private final BooleanSupplier allChannels;
   private volatile Listener listener = Listener.NONE;
@@ -132,16 +132,23 @@ private volatile @Nullable String whyDefaultStaysOpen;
 
   /** All users in the order of their names. */
   /** From now on, refuses to give {@code default} a password or to take rights from it. */
-public void keepDefaultOpen(String reason) { whyDefaultStaysOpen = reason; }
+  public void keepDefaultOpen(String reason) {
+    whyDefaultStaysOpen = reason;
+  }
 
-private User allowed(User user, List<String> rules) throws RuleException {
-String reason = whyDefaultStaysOpen;
-if (reason != null && user.name().equals(User.DEFAULT) && !isOpen(new Account(user))) { throw new RuleException(rules.isEmpty() ? "" : rules.getLast(), reason); }
-return user; }
+  private User allowed(User user, List<String> rules) throws RuleException {
+    String reason = whyDefaultStaysOpen;
+    if (reason != null && user.name().equals(User.DEFAULT) && !isOpen(new Account(user))) {
+      throw new RuleException(rules.isEmpty() ? "" : rules.getLast(), reason);
+    }
+    return user;
+  }
 
-private static boolean isOpen(Account account) { return account.needsNoPassword() && account.isUnrestricted(); }
+  private static boolean isOpen(Account account) {
+    return account.needsNoPassword() && account.isUnrestricted();
+  }
 
-public List<User> all() {
+  public List<User> all() {
     return accounts.values().stream().map(Account::user).toList();
   }
 
@@ -215,9 +222,11 @@ public List<User> all() {
   }
 
   /** A user as the cluster has stored it, which this node must follow. */
-User stored(String name, List<String> rules) throws RuleException { return UserEditor.edit(created(name), rules, CommandNames.ANY, allChannels.getAsBoolean()); }
+  User stored(String name, List<String> rules) throws RuleException {
+    return UserEditor.edit(created(name), rules, CommandNames.ANY, allChannels.getAsBoolean());
+  }
 
-private User created(String name) {
+  private User created(String name) {
     return User.created(name, allChannels.getAsBoolean());
   }
 

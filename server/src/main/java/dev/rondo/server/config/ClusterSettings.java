@@ -40,7 +40,12 @@ public final class ClusterSettings {
 
   public static final Setting<Boolean> BOOTSTRAP_QUORUM =
       fixed(
-          "cluster-bootstrap-quorum", yesNo(), true, "Whether a seed that has no ring waits for a majority of the seeds before it" + " bootstraps a cluster. With no, it does so alone after ten seconds, also if it has only" + " lost its disk.");
+          "cluster-bootstrap-quorum",
+          yesNo(),
+          true,
+          "Whether a seed that has no ring waits for a majority of the seeds before it"
+              + " bootstraps a cluster. With no, it does so alone after ten seconds, also if it has only"
+              + " lost its disk.");
 
   public static final Setting<Integer> BUS_PORT =
       fixed(
@@ -108,7 +113,10 @@ public final class ClusterSettings {
               "cluster-secret",
               text(),
               "",
-              "Shared secret that authenticates the nodes. It is required unless the cluster bus" + " listens only on loopback, and clients need no password or certificate.").secret().fileOnly();
+              "Shared secret that authenticates the nodes. It is required unless the cluster bus"
+                  + " listens only on loopback, and clients need no password or certificate.")
+          .secret()
+          .fileOnly();
 
   public static final Setting<String> PREVIOUS_SECRET =
       fixed(
@@ -116,7 +124,9 @@ public final class ClusterSettings {
               text(),
               "",
               "The old secret, which stays valid while cluster-secret is rotated. Use the"
-                  + " word none if the cluster had no secret.").secret().fileOnly();
+                  + " word none if the cluster had no secret.")
+          .secret()
+          .fileOnly();
 
   public static final Setting<Integer> REPLICAS =
       fixed(
@@ -164,7 +174,12 @@ public final class ClusterSettings {
 
   public static final Setting<Boolean> SLOPPY_QUORUM =
       fixed(
-          "sloppy-quorum", yesNo(), false, "Whether fallback nodes may accept a write at a level that needs a majority, such as" + " QUORUM, when that majority is unreachable. Both sides of a network partition can then" + " change the same key.");
+          "sloppy-quorum",
+          yesNo(),
+          false,
+          "Whether fallback nodes may accept a write at a level that needs a majority, such as"
+              + " QUORUM, when that majority is unreachable. Both sides of a network partition can then"
+              + " change the same key.");
 
   public static final Setting<Boolean> KEEP_TOGETHER =
       changeable(
@@ -459,6 +474,7 @@ public final class ClusterSettings {
   }
 
   /** Whether this is a member of a cluster that admits other nodes without a secret. */
-public static boolean isBusOpen(Config config) { return isCluster(config) && secrets(config).contains("");
+  public static boolean isBusOpen(Config config) {
+    return isCluster(config) && secrets(config).contains("");
   }
 }

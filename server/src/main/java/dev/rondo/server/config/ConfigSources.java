@@ -45,9 +45,11 @@ public record ConfigSources(Map<String, String> environment, List<String> flags)
   }
 
   /** The password that a node would take from its environment; empty for none. */
-public static String password(Map<String, String> environment) { return Environment.secret(environment, "RONDO_REQUIREPASS"); }
+  public static String password(Map<String, String> environment) {
+    return Environment.secret(environment, "RONDO_REQUIREPASS");
+  }
 
-/** The value of a variable, unless it is missing or Kubernetes has set it for a service. */
+  /** The value of a variable, unless it is missing or Kubernetes has set it for a service. */
   public static Optional<String> variable(Map<String, String> environment, String name) {
     return Optional.ofNullable(environment.get(name))
         .filter(value -> Environment.isSetting(name, value));

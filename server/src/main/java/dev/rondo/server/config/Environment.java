@@ -1,7 +1,7 @@
 package dev.rondo.server.config;
-import java.nio.file.Files;
-import java.io.IOException;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 record Environment(@Nullable Path file, List<Assignment> assignments) {
   static final String PREFIX = "RONDO_";
   private static final String CONFIG = PREFIX + "CONFIG";
-private static final String OF_FILE = "_FILE";
+  private static final String OF_FILE = "_FILE";
 
   /** Variables of the scripts and of the backup timer, which may share a node's environment. */
   private static final Set<String> OF_SCRIPTS =
@@ -69,26 +69,49 @@ private static final String OF_FILE = "_FILE";
   }
 
   private static Assignment assignment(String variable, Map<String, String> variables) {
-String plain = variable.replaceFirst(OF_FILE + "$", "");
-String meant = Settings.find(settingOf(plain)).filter(Setting::isSecret).isPresent() ? plain : variable;
-return new Assignment(settingOf(meant), List.of(meant.equals(variable) ? variables.getOrDefault(variable, "") : secret(variables, meant)), "environment variable " + variable); }
+    String plain = variable.replaceFirst(OF_FILE + "$", "");
+    String meant =
+        Settings.find(settingOf(plain)).filter(Setting::isSecret).isPresent() ? plain : variable;
+    return new Assignment(
+        settingOf(meant),
+        List.of(
+            meant.equals(variable)
+                ? variables.getOrDefault(variable, "")
+                : secret(variables, meant)),
+        "environment variable " + variable);
+  }
 
-private static String settingOf(String variable) { return variable.substring(Math.min(PREFIX.length(), variable.length())).toLowerCase(Locale.ROOT).replace('_', '-'); }
+  private static String settingOf(String variable) {
+    return variable
+        .substring(Math.min(PREFIX.length(), variable.length()))
+        .toLowerCase(Locale.ROOT)
+        .replace('_', '-');
+  }
 
-/**
- * The secret in a variable, or in the file that the variable with {@code _FILE} names; empty without either.
- *
- * @throws ConfigException if both are set, or the file has no secret
- */
-static String secret(Map<String, String> variables, String variable) {
-String file = variables.get(variable + OF_FILE);
-if (file == null) { return variables.getOrDefault(variable, ""); }
-String origin = "environment variable " + variable + OF_FILE;
-if (variables.containsKey(variable)) { throw ConfigException.malformed(origin + ": " + variable + " is set, too"); }
-try {
-// editors add a byte order mark and a line end
-String secret = Files.readString(Path.of(file)).replaceAll("^\\uFEFF|[\\r\\n]+\\z", "");
-if (secret.isEmpty()) { throw ConfigException.malformed(origin + ": " + file + " is empty"); }
-return secret;
-} catch (IOException e) { throw ConfigException.malformed(origin + ": cannot read " + file + " as UTF-8: " + e); } }
+  /**
+   * The secret in a variable, or in the file that the variable with {@code _FILE} names; empty
+   * without either.
+   *
+   * @throws ConfigException if both are set, or the file has no secret
+   */
+  static String secret(Map<String, String> variables, String variable) {
+    String file = variables.get(variable + OF_FILE);
+    if (file == null) {
+      return variables.getOrDefault(variable, "");
+    }
+    String origin = "environment variable " + variable + OF_FILE;
+    if (variables.containsKey(variable)) {
+      throw ConfigException.malformed(origin + ": " + variable + " is set, too");
+    }
+    try {
+      // editors add a byte order mark and a line end
+      String secret = Files.readString(Path.of(file)).replaceAll("^\\uFEFF|[\\r\\n]+\\z", "");
+      if (secret.isEmpty()) {
+        throw ConfigException.malformed(origin + ": " + file + " is empty");
+      }
+      return secret;
+    } catch (IOException e) {
+      throw ConfigException.malformed(origin + ": cannot read " + file + " as UTF-8: " + e);
+    }
+  }
 }

@@ -225,7 +225,8 @@ public final class StorageSettings {
           "readonly-reads-one",
           yesNo(),
           false,
-          "Whether one replica answers reads after READONLY. Such reads are cheaper, but may be" + " stale and return a deleted session.");
+          "Whether one replica answers reads after READONLY. Such reads are cheaper, but may be"
+              + " stale and return a deleted session.");
 
   public static final Setting<Long> HASH_MAX_LISTPACK_ENTRIES =
       encoding("hash-max-listpack-entries", 512).alias("hash-max-ziplist-entries");

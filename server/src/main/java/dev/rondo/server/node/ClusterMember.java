@@ -12,7 +12,6 @@ import dev.rondo.cluster.membership.gossip.Member;
 import dev.rondo.cluster.network.netty.ClusterSecret;
 import dev.rondo.cluster.network.netty.Encryption;
 import dev.rondo.cluster.network.netty.Identity;
-import dev.rondo.cluster.network.netty.PeerAdmission;
 import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.cluster.node.Node;
@@ -25,7 +24,6 @@ import dev.rondo.cluster.request.forward.Forwarder;
 import dev.rondo.cluster.request.quorum.Availability;
 import dev.rondo.cluster.request.scratch.OpenTransaction;
 import dev.rondo.cluster.time.ClusterClock;
-import dev.rondo.server.acl.PasswordAdmission;
 import dev.rondo.server.acl.SharedUsers;
 import dev.rondo.server.acl.Sharing;
 import dev.rondo.server.admin.backup.BackupRing;
@@ -52,7 +50,6 @@ import dev.rondo.server.command.pubsub.Broadcast;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.FailoverSettings;
-import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.edge.drain.MemberStop;
 import dev.rondo.server.edge.net.ClusterBus;
@@ -468,11 +465,7 @@ final class ClusterMember implements OtherNodes {
     steps.favourRequestsIfCold(node, clusterView, base.background());
     steps.favourRequestsInRingChanges(node, base.background());
     exchange.start();
-    new ClusterWarnings(
-            config, sharedUsers::outdated,
-            this::report,
-            node::topology,
-            scheduler)
+    new ClusterWarnings(config, sharedUsers::outdated, this::report, node::topology, scheduler)
         .start();
     steps.admitClients(
         clients.pause(), this::pollUsers, () -> Availability.servesAllKeys(defaultScope()));

@@ -31,9 +31,13 @@ record NodeRingChanges(Node node, NodeDoctor doctor) implements RingChanges {
     node.admin().reweigh(weighed, weight, doctor.headroom(true));
   }
 
-  @Override public void merge(NodeId cluster) { node.admin().merge(cluster); }
+  @Override
+  public void merge(NodeId cluster) {
+    node.admin().merge(cluster);
+  }
 
-@Override public void cancel() {
+  @Override
+  public void cancel() {
     node.admin().cancelPlan();
   }
 

@@ -14,8 +14,8 @@ import dev.rondo.server.metadata.Namespace;
 import java.net.BindException;
 
 /**
- * The rule for a cluster bus without a secret. Whoever reaches it can read and write all data, so it
- * is allowed only where every program that reaches it could do the same as a client.
+ * The rule for a cluster bus without a secret. Whoever reaches it can read and write all data, so
+ * it is allowed only where every program that reaches it could do the same as a client.
  */
 final class OpenBus {
   private OpenBus() {}
@@ -37,7 +37,10 @@ final class OpenBus {
       throw needsSecret("clients need a certificate");
     }
     Item stored =
-        new MetadataFiles(config.get(StorageSettings.DIR)).load().in(Namespace.USERS).get(User.DEFAULT);
+        new MetadataFiles(config.get(StorageSettings.DIR))
+            .load()
+            .in(Namespace.USERS)
+            .get(User.DEFAULT);
     if (UsersConfig.restrictsDefault(config, stored == null ? null : stored.text())) {
       throw needsSecret("clients need a password");
     }

@@ -49,7 +49,7 @@ public final class RondoServer {
   static RondoServer start(Config config, InstantSource clock) throws IOException {
 
     OpenBus.requireHarmless(config);
-RedisFiles redisFiles = new RedisFiles(config, Path.of("").toAbsolutePath());
+    RedisFiles redisFiles = new RedisFiles(config, Path.of("").toAbsolutePath());
     RondoServer server = new RondoServer();
     try {
       server.open(config, clock, redisFiles);

@@ -1,7 +1,6 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.data.keyspace.LargeCommandException;
@@ -151,11 +150,7 @@ final class Attempts implements ReplyTarget {
     if (!call.mayHaveRun && call.writes()) {
       forwardedAt = local.nextHybridTime();
     }
-    boolean isByHash =
-        !wasForwarded
-            && !call.mayHaveRun
-            && call.mayOmitScripts()
-            ;
+    boolean isByHash = !wasForwarded && !call.mayHaveRun && call.mayOmitScripts();
     wasForwarded = true;
     byte[] request = isByHash ? ForwardCodec.encode(call.byHash()) : nextRequest();
     Forwarder forwarder = call.writes() ? NoLoopForwarder.of(call, peers) : peers.forwarder();

@@ -48,7 +48,7 @@ public final class Batches {
           if (members.size() == 1) {
             Batching.NONE.run(members, requeue);
           } else {
-            RoutedBatch batch = new RoutedBatch(members, false);
+            RoutedBatch batch = new RoutedBatch(members);
             batch.runHere(batch.target(requeue));
           }
         }

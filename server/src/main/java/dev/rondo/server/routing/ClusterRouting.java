@@ -1,11 +1,9 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.replica.Replica;
-import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.server.command.dispatch.Batching;
 import dev.rondo.server.command.dispatch.CheckedCommand;
 import dev.rondo.server.command.dispatch.CommandRouting;
@@ -21,13 +19,11 @@ import dev.rondo.server.session.TransactionState;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.key.Slots;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Begins the {@link Attempts} of each command of this node's clients. Thread-safe. */

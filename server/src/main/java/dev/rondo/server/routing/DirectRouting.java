@@ -2,7 +2,6 @@ package dev.rondo.server.routing;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.data.keyspace.Consistency;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.server.command.dispatch.Batching;
@@ -15,7 +14,6 @@ import dev.rondo.server.session.Session;
 import dev.rondo.storage.key.Key;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**

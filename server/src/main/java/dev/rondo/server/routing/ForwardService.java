@@ -1,7 +1,6 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Completions;
@@ -172,7 +171,6 @@ public final class ForwardService implements ForwardHandler {
     return table
         .on(ForwardRequest.Command.class, this::command)
         .on(Transaction.class, this::transaction)
-        
         .on(
             ForwardRequest.DivisibleBatch.class,
             (at, batch, done) -> batch(at, batch.caller(), batch.members(), done))
@@ -364,7 +362,7 @@ public final class ForwardService implements ForwardHandler {
           done.failure(e);
           return;
         }
-        boolean hasOutcome = ForwardedErrors.isError(encoded) ;
+        boolean hasOutcome = ForwardedErrors.isError(encoded);
         byte[] answer = hasOutcome ? ForwardedErrors.encode(encoded, ofError) : encoded;
         if (command.replyNeedsCommit(caller.database(), replica.store())) {
           done.success(answer);

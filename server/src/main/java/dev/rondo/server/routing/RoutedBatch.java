@@ -45,7 +45,7 @@ final class RoutedBatch extends RoutedCall {
   private final List<CheckedCommand> members;
   private final QueuedTransaction transaction;
   private final List<Key> keys;
-  
+
   RoutedBatch(List<CheckedCommand> members) {
     super(
         members.getFirst().dispatcher(),
@@ -53,7 +53,7 @@ final class RoutedBatch extends RoutedCall {
         members.getFirst().session(),
         members.getFirst().consistency());
     this.members = members;
-    
+
     this.transaction =
         QueuedTransaction.ofBatch(session.database(), Lists.map(members, CheckedCommand::commands));
     this.keys = List.copyOf(transaction.keys());
@@ -100,8 +100,7 @@ final class RoutedBatch extends RoutedCall {
   @Override
   ForwardRequest forwarded(Function<Command, byte[][]> arguments) {
     return new ForwardRequest.DivisibleBatch(
-            caller(), Lists.map(members, member -> Lists.map(member.commands(), arguments)))
-        ;
+        caller(), Lists.map(members, member -> Lists.map(member.commands(), arguments)));
   }
 
   @Override

@@ -29,7 +29,8 @@ final class SecretFilesTest {
   @ValueSource(strings = {"a caf\u00e9", "a caf\u00e9\n", "\ufeffa caf\u00e9\r\n"})
   void fileReadsAsEditorsSaveIt(String text) throws IOException {
     Map<String, String> variables =
-        Map.of("RONDO_CLUSTER_SECRET_FILE", fileWith(text), "RONDO_REQUIREPASS_FILE", fileWith(text));
+        Map.of(
+            "RONDO_CLUSTER_SECRET_FILE", fileWith(text), "RONDO_REQUIREPASS_FILE", fileWith(text));
 
     assertThat(resolve(variables).get(ClusterSettings.SECRET)).isEqualTo("a caf\u00e9");
     assertThat(resolve(variables).get(NetworkSettings.REQUIREPASS)).isEqualTo("a caf\u00e9");
@@ -44,7 +45,8 @@ final class SecretFilesTest {
         .hasMessageContainingAll("RONDO_REQUIREPASS_FILE", "is empty");
     assertThatThrownBy(() -> resolve(Map.of("RONDO_REQUIREPASS_FILE", empty + ".absent")))
         .hasMessageContaining("cannot read");
-    assertThatThrownBy(() -> resolve(Map.of("RONDO_REQUIREPASS_FILE", empty, "RONDO_REQUIREPASS", "p")))
+    assertThatThrownBy(
+            () -> resolve(Map.of("RONDO_REQUIREPASS_FILE", empty, "RONDO_REQUIREPASS", "p")))
         .hasMessageContaining("RONDO_REQUIREPASS is set, too");
   }
 

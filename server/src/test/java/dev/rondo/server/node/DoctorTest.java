@@ -119,9 +119,7 @@ class DoctorTest {
     Verdict verdict = awaitHealthy();
 
     assertThat(verdict.safe()).isTrue();
-    assertThat(verdict.findings())
-        .extracting(Finding::finding)
-        .containsExactly("backup-missing");
+    assertThat(verdict.findings()).extracting(Finding::finding).containsExactly("backup-missing");
     assertThat(first.rondo("doctor", "--wait").out())
         .startsWith("Safe: any one node may fail")
         .containsPattern("rondo backup --all-nodes --keep 7 .*--port \\d+");

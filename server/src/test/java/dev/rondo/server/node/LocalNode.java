@@ -129,7 +129,9 @@ public final class LocalNode implements AutoCloseable {
                 "0"));
     flags.addAll(options);
     flags.addAll(List.of(once));
-if (!flags.contains("--cluster-secret")) { flags.addAll(List.of("--cluster-secret", "of the tests")); }
+    if (!flags.contains("--cluster-secret")) {
+      flags.addAll(List.of("--cluster-secret", "of the tests"));
+    }
     server =
         RondoServer.start(
             new ConfigSources(Map.of(), flags).resolve(), () -> Instant.now().plus(clockOffset));

@@ -8,7 +8,6 @@ import dev.rondo.server.edge.net.NodeAddresses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,7 +45,8 @@ final class OpenBusTest {
       node.start("--aclfile", users.toString());
       Files.writeString(users, "user default on >p ~* &* +@all\n");
 
-      for (String change : List.of("CONFIG SET requirepass p", "ACL SETUSER default >p", "ACL LOAD")) {
+      for (String change :
+          List.of("CONFIG SET requirepass p", "ACL SETUSER default >p", "ACL LOAD")) {
         assertThat(node.send(change)).startsWith("-ERR").contains("cluster-secret");
       }
       assertThat(node.send("ACL SETUSER shop on >p")).startsWith("+OK");
@@ -82,8 +82,10 @@ final class OpenBusTest {
     "--cluster-enabled|yes|--cluster-secret|s, false",
     "--seeds|127.0.0.1:7001|--bind|0.0.0.0, false"
   })
-  void busOfALocalClusterListensOnLoopback(String options, boolean isOnLoopback) throws IOException {
-    NodeAddresses addresses = NodeAddresses.of(ConfigSources.ofFlags(options.split("\\|")).resolve());
+  void busOfALocalClusterListensOnLoopback(String options, boolean isOnLoopback)
+      throws IOException {
+    NodeAddresses addresses =
+        NodeAddresses.of(ConfigSources.ofFlags(options.split("\\|")).resolve());
 
     assertThat(addresses.isBusOnLoopback()).isEqualTo(isOnLoopback);
   }

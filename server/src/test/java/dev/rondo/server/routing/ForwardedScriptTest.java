@@ -2,7 +2,6 @@ package dev.rondo.server.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.Feature;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.redis.lua.LuaState;
 import org.junit.jupiter.api.AfterEach;

@@ -97,8 +97,7 @@ final class AdmissionSimulationTest {
     Seeds.run(
         Seeds.count(1, 3),
         simulation -> {
-          SimCluster cluster =
-              SimCluster.of(simulation, 4).seeds(3).fixedShares().build();
+          SimCluster cluster = SimCluster.of(simulation, 4).seeds(3).fixedShares().build();
           SimMember old = cluster.member(3);
           FormedRings.leaveOver(old, false, true);
           cluster.left.add(old);
@@ -274,11 +273,15 @@ final class AdmissionSimulationTest {
         simulation -> {
           SimCluster cluster = serving(simulation);
           SimMember other = cluster.wipe(cluster.member(2));
-          cluster.network.isolate(List.of(other.machine)); cluster.needsSeedMajority = false; other.start();
+          cluster.network.isolate(List.of(other.machine));
+          cluster.needsSeedMajority = false;
+          other.start();
           simulation.runUntil("it has a cluster of its own", LIMIT, other::isServing);
           assertThat(cluster.ask(other, "FLUSHALL").text()).isEqualTo("OK");
           other.crash();
-          cluster.endFaults(); cluster.merge(other, cluster.member(0)); cluster.replace(cluster.member(0), cluster.member(2), other);
+          cluster.endFaults();
+          cluster.merge(other, cluster.member(0));
+          cluster.replace(cluster.member(0), cluster.member(2), other);
           cluster.heal();
 
           for (SimMember member : cluster.present()) {

@@ -28,11 +28,7 @@ final class CentresSimulationTest {
 
   private SimCluster centres(Simulation simulation) {
     SimCluster cluster =
-        SimCluster.of(simulation, 6)
-            .seeds(2)
-            .centres(List.of(EAST, WEST))
-            .fixedShares()
-            .build();
+        SimCluster.of(simulation, 6).seeds(2).centres(List.of(EAST, WEST)).fixedShares().build();
     for (SimMember east : cluster.in(EAST)) {
       for (SimMember west : cluster.in(WEST)) {
         cluster.network.setQuality(east.machine, west.machine, FAR);

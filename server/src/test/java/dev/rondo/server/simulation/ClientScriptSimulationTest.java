@@ -213,13 +213,17 @@ final class ClientScriptSimulationTest {
   }
 
   /** The two nodes are one replica and a node that could stand in for the others. */
-@Test void linearizableWhenAPartitionLeavesKeysWithoutAMajority() {
-actAsOneNode(1, Shape.of(5, 3, QUORUM), FaultSchedule.all(PARTITION.of("AD", "BD", "AB", "CD"), 1, 2)); }
+  @Test
+  void linearizableWhenAPartitionLeavesKeysWithoutAMajority() {
+    actAsOneNode(
+        1, Shape.of(5, 3, QUORUM), FaultSchedule.all(PARTITION.of("AD", "BD", "AB", "CD"), 1, 2));
+  }
 
-/** With {@code sloppy-quorum yes}, only SERIAL promises one order. */
+  /** With {@code sloppy-quorum yes}, only SERIAL promises one order. */
   @Test
   void linearizableInAStorm() {
-    List<Shape> shapes = List.of(THREE, FIVE, Shape.of(5, 3, SERIAL).sloppy(), Shape.of(5, 3, QUORUM));
+    List<Shape> shapes =
+        List.of(THREE, FIVE, Shape.of(5, 3, SERIAL).sloppy(), Shape.of(5, 3, QUORUM));
     Seeds.run(
         Seeds.count(2),
         simulation -> {
@@ -253,7 +257,10 @@ actAsOneNode(1, Shape.of(5, 3, QUORUM), FaultSchedule.all(PARTITION.of("AD", "BD
 
   @Test
   void writesToFallbackNodesAreMerged() {
-    areMerged(1, Shape.of(5, 3, QUORUM).sloppy(), FaultSchedule.all(PARTITION.of("AD", "BD", "AB", "CD"), 1, 2));
+    areMerged(
+        1,
+        Shape.of(5, 3, QUORUM).sloppy(),
+        FaultSchedule.all(PARTITION.of("AD", "BD", "AB", "CD"), 1, 2));
   }
 
   @Test

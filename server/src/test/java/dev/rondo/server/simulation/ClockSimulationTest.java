@@ -148,8 +148,7 @@ final class ClockSimulationTest {
     Seeds.run(
         Seeds.count(3),
         simulation -> {
-          SimCluster cluster =
-              SimCluster.of(simulation, 3).slowPercent(10).fixedShares().build();
+          SimCluster cluster = SimCluster.of(simulation, 3).slowPercent(10).fixedShares().build();
           FormedRings.formed(cluster);
           long flushedAt = cluster.member(0).machine.wallClock().millis();
           cluster.members.forEach(member -> member.flush(flushedAt << 16));

@@ -59,7 +59,9 @@ final class CommitScene {
         SimCluster.of(simulation, nodes)
             .seeds(nodes)
             .repair(FaultInjector.REPAIR)
-            .replicas(replicas).sloppy(true).fixedShares()
+            .replicas(replicas)
+            .sloppy(true)
+            .fixedShares()
             .formed();
     List<SimMember> ofLastSlot = replicas(Slots.COUNT - 1);
     this.a = ofLastSlot.get(0);

@@ -51,8 +51,7 @@ final class CopySimulationTest {
     long sentBytes;
 
     Scene(Simulation simulation, int nodes) {
-      cluster =
-          SimCluster.of(simulation, nodes).slowPercent(20).fixedShares().formed();
+      cluster = SimCluster.of(simulation, nodes).slowPercent(20).fixedShares().formed();
       await(push(SOURCE, items));
       simulation.runFor(Duration.ofMillis(500));
       cluster.network.addTap((_, _, _, message) -> {

@@ -26,7 +26,6 @@ record Deployment(
     Level level,
     int slowPercent,
     ShareSettings shares,
-    
     boolean sharesConnections,
     PipelineOrder.Mode pipelineOrder) {
   private static final List<String> REGIONS = List.of("east", "west", "north");
@@ -78,7 +77,6 @@ record Deployment(
         level,
         simulation.randomFor("stores").nextInt(20),
         oneIn(4, simulation, "shares") ? new ShareSettings(0, 0) : ShareSettings.DEFAULT,
-        
         oneIn(3, simulation, "connections"),
         pipelineOrder(simulation));
   }
@@ -95,7 +93,9 @@ record Deployment(
     return simulation.randomFor(name).nextInt(count) == 0;
   }
 
-  /** SERIAL must be linearizable with {@code sloppy-quorum yes}; the other levels get the default. */
+  /**
+   * SERIAL must be linearizable with {@code sloppy-quorum yes}; the other levels get the default.
+   */
   boolean isSloppy() {
     return level == Level.Named.SERIAL;
   }
@@ -116,7 +116,7 @@ record Deployment(
     cluster.limitWan(wanBytesPerSecond);
     cluster.level = level;
     cluster.shares = shares;
-    
+
     cluster.sharesConnections = sharesConnections;
     return cluster;
   }

@@ -34,14 +34,21 @@ final class FaultInjector {
    * @param level of most commands
    * @param weak the level of the commands that a script marks as weak
    */
-  record Shape(int nodes, int replicas, List<String> centres, Level level, Level weak, boolean isSloppy) {
-Shape(int nodes, int replicas, List<String> centres, Level level, Level weak) { this(nodes, replicas, centres, level, weak, false); }
+  record Shape(
+      int nodes, int replicas, List<String> centres, Level level, Level weak, boolean isSloppy) {
+    Shape(int nodes, int replicas, List<String> centres, Level level, Level weak) {
+      this(nodes, replicas, centres, level, weak, false);
+    }
 
-/** One data centre, and one level. */
-static Shape of(int nodes, int replicas, Level level) { return new Shape(nodes, replicas, List.of(""), level, level); }
+    /** One data centre, and one level. */
+    static Shape of(int nodes, int replicas, Level level) {
+      return new Shape(nodes, replicas, List.of(""), level, level);
+    }
 
-/** This shape with {@code sloppy-quorum yes}. */
-Shape sloppy() { return new Shape(nodes, replicas, centres, level, weak, true); }
+    /** This shape with {@code sloppy-quorum yes}. */
+    Shape sloppy() {
+      return new Shape(nodes, replicas, centres, level, weak, true);
+    }
   }
 
   /** A step that purges takes so long. */
@@ -67,7 +74,8 @@ Shape sloppy() { return new Shape(nodes, replicas, centres, level, weak, true); 
     int slowPercent = random.nextInt(20);
     this.shape = shape;
     this.cluster =
-        SimCluster.of(simulation, shape.nodes()).sloppy(shape.isSloppy())
+        SimCluster.of(simulation, shape.nodes())
+            .sloppy(shape.isSloppy())
             .seeds(shape.nodes())
             .slowPercent(slowPercent)
             .repair(REPAIR)

@@ -37,11 +37,7 @@ final class FlushSimulationTest {
       int nodes = simulation.schedule().variant("nodes", List.of(5, 3, 3));
       this.simulation = simulation;
       this.cluster =
-          SimCluster.of(simulation, nodes)
-              .seeds(nodes)
-              .slowPercent(10)
-              .fixedShares()
-              .formed();
+          SimCluster.of(simulation, nodes).seeds(nodes).slowPercent(10).fixedShares().formed();
       this.a = cluster.member(0);
       this.b = cluster.member(1);
       this.c = cluster.member(2);

@@ -37,8 +37,7 @@ final class ForgetSimulationTest {
   private static void withNodes(int size, Consumer<SimCluster> test) {
     Seeds.run(
         Seeds.count(1, 4),
-        simulation ->
-            test.accept(SimCluster.of(simulation, size).fixedShares().formed()));
+        simulation -> test.accept(SimCluster.of(simulation, size).fixedShares().formed()));
   }
 
   /** Stores sessions of which all these nodes are replicas. */

@@ -34,11 +34,7 @@ final class KeyLockSimulationTest {
     final SimMember c;
 
     Scene(Simulation simulation, int slowPercent) {
-      cluster =
-          SimCluster.of(simulation, 3)
-              .slowPercent(slowPercent)
-              .fixedShares()
-              .formed();
+      cluster = SimCluster.of(simulation, 3).slowPercent(slowPercent).fixedShares().formed();
       a = cluster.member(0);
       b = cluster.member(1);
       c = cluster.member(2);

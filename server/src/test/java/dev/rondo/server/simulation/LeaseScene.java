@@ -29,7 +29,8 @@ final class LeaseScene {
 
   LeaseScene(Simulation simulation, int nodes) {
     this.simulation = simulation;
-    this.cluster = SimCluster.of(simulation, nodes).seeds(nodes).sloppy(true).fixedShares().formed();
+    this.cluster =
+        SimCluster.of(simulation, nodes).seeds(nodes).sloppy(true).fixedShares().formed();
     List<SimMember> replicas =
         cluster.member(0).node().state().replicas(KEY.slot()).stream()
             .map(id -> cluster.member((int) id.actor() - 1))

@@ -97,8 +97,7 @@ final class MovementSimulationTest {
     Seeds.run(
         Seeds.count(3),
         simulation -> {
-          SimCluster cluster =
-              formed(SimCluster.of(simulation, 3).fixedShares().build());
+          SimCluster cluster = formed(SimCluster.of(simulation, 3).fixedShares().build());
           SimMember joining = cluster.add();
           joining.start();
           simulation.runUntil(
@@ -125,8 +124,7 @@ final class MovementSimulationTest {
     Seeds.run(
         Seeds.count(3),
         simulation -> {
-          SimCluster cluster =
-              formed(SimCluster.of(simulation, 4).fixedShares().build());
+          SimCluster cluster = formed(SimCluster.of(simulation, 4).fixedShares().build());
           SimMember holder = cluster.member(0);
           SimMember staying = cluster.member(1);
           SimMember leaving = cluster.member(2);
@@ -345,8 +343,7 @@ final class MovementSimulationTest {
     Seeds.run(
         Seeds.count(3),
         simulation -> {
-          SimCluster cluster =
-              formed(SimCluster.of(simulation, 3).seeds(2).fixedShares().build());
+          SimCluster cluster = formed(SimCluster.of(simulation, 3).seeds(2).fixedShares().build());
           cluster.add().start();
           int switchingMillis = 0;
           for (int step = 0; step < 1000; step++) {
@@ -368,8 +365,7 @@ final class MovementSimulationTest {
         Seeds.count(3),
         simulation -> {
           RandomGenerator random = simulation.newRandom();
-          SimCluster cluster =
-              formed(SimCluster.of(simulation, 3).seeds(2).fixedShares().build());
+          SimCluster cluster = formed(SimCluster.of(simulation, 3).seeds(2).fixedShares().build());
           List<String> names = IntStream.range(0, 60).mapToObj(i -> "session" + i).toList();
           for (String name : names) {
             cluster.ask(
@@ -410,8 +406,7 @@ final class MovementSimulationTest {
     Seeds.run(
         Seeds.count(1),
         simulation -> {
-          SimCluster cluster =
-              formed(SimCluster.of(simulation, 1).fixedShares().build());
+          SimCluster cluster = formed(SimCluster.of(simulation, 1).fixedShares().build());
           for (int i = 0; i < 60; i++) {
             cluster.ask(cluster.member(0), "SET s" + i + " " + "v".repeat(i % 4 == 0 ? 5 : 2000));
           }
@@ -509,8 +504,7 @@ final class MovementSimulationTest {
     Seeds.run(
         Seeds.count(1),
         simulation -> {
-          SimCluster cluster =
-              formed(SimCluster.of(simulation, 4).seeds(2).fixedShares().build());
+          SimCluster cluster = formed(SimCluster.of(simulation, 4).seeds(2).fixedShares().build());
           Workload.start(cluster, mixed(), Duration.ofSeconds(3));
           simulation.runFor(Duration.ofSeconds(1));
           SimMember keeper = cluster.member(0);

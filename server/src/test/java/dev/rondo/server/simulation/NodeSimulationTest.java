@@ -129,11 +129,7 @@ final class NodeSimulationTest {
         simulation -> {
           int size = simulation.schedule().variant("nodes", List.of(3, 4, 5));
           SimCluster cluster =
-              formed(
-                  SimCluster.of(simulation, size)
-                      .slowPercent(20)
-                      .fixedShares()
-                      .build());
+              formed(SimCluster.of(simulation, size).slowPercent(20).fixedShares().build());
           storm(cluster, collecting());
           cluster.history.checkNoReaderGoesBack();
         });
@@ -153,11 +149,7 @@ final class NodeSimulationTest {
         simulation -> {
           int size = simulation.schedule().variant("nodes", List.of(3, 4, 5));
           SimCluster cluster =
-              formed(
-                  SimCluster.of(simulation, size)
-                      .slowPercent(20)
-                      .fixedShares()
-                      .build());
+              formed(SimCluster.of(simulation, size).slowPercent(20).fixedShares().build());
           storm(cluster, hot());
           cluster.history.checkNoReaderGoesBack();
         });

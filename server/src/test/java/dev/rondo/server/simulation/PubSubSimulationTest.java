@@ -98,8 +98,7 @@ final class PubSubSimulationTest {
         Seeds.count(1, 20),
         simulation ->
             scenario.accept(
-                new Scene(
-                    SimCluster.of(simulation, 3).seeds(3).fixedShares().formed())));
+                new Scene(SimCluster.of(simulation, 3).seeds(3).fixedShares().formed())));
   }
 
   private static Scene started(SimCluster cluster) {

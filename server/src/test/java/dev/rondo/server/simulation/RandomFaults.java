@@ -186,7 +186,7 @@ final class RandomFaults {
   /** A fault lasts until the end of the round, except for a pause and a power failure. */
   private void inject(Fault fault, SimMember node) {
     List<SimMember> harmed = fault == Fault.PARTITION ? sideOf(node) : List.of(node);
-Consumer<Consumer<Runnable>> begin = end -> fault.inject(cluster, harmed, random, end);
+    Consumer<Consumer<Runnable>> begin = end -> fault.inject(cluster, harmed, random, end);
     isVictimIsolated |= fault == Fault.PARTITION && node == victim;
     lastFor(fault == Fault.SLOW_CPU ? Fault.THROTTLING : Duration.ZERO);
     lastFor(fault == Fault.RESTART_OTHERS ? Fault.OUTAGE : Duration.ZERO);
@@ -198,11 +198,15 @@ Consumer<Consumer<Runnable>> begin = end -> fault.inject(cluster, harmed, random
   }
 
   /** Where a region has five nodes, two are cut off, so that each side lacks some majorities. */
-private List<SimMember> sideOf(SimMember node) {
-List<SimMember> others = cluster.present().stream().filter(other -> other != node && other.dataCentre().equals(node.dataCentre())).toList();
-return others.size() < 4 ? List.of(node) : List.of(node, any(others)); }
+  private List<SimMember> sideOf(SimMember node) {
+    List<SimMember> others =
+        cluster.present().stream()
+            .filter(other -> other != node && other.dataCentre().equals(node.dataCentre()))
+            .toList();
+    return others.size() < 4 ? List.of(node) : List.of(node, any(others));
+  }
 
-private void step(Fault kind, SimMember node) {
+  private void step(Fault kind, SimMember node) {
     switch (kind) {
       case RESTART_ALL -> restartAll(node);
       case WIPE -> loseDisk(node, this::wipe);

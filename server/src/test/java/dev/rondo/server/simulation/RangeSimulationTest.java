@@ -58,11 +58,7 @@ final class RangeSimulationTest {
       RepairSettings onlyWhenAsked =
           new RepairSettings(() -> repairBytesPerSecond, 3_600_000, 3_600_000, 200, 4000, 2000);
       cluster =
-          SimCluster.of(simulation, 3)
-              .slowPercent(20)
-              .repair(onlyWhenAsked)
-              .fixedShares()
-              .formed();
+          SimCluster.of(simulation, 3).slowPercent(20).repair(onlyWhenAsked).fixedShares().formed();
       List<NodeId> replicas = cluster.member(0).node().state().replicas(KEY.slot());
       coordinator = cluster.member((int) replicas.get(0).actor() - 1);
       stale = cluster.member((int) replicas.get(2).actor() - 1);

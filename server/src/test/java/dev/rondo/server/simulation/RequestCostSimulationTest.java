@@ -45,8 +45,7 @@ final class RequestCostSimulationTest {
     Seeds.run(
         Seeds.count(1),
         simulation -> {
-          SimCluster cluster =
-              SimCluster.of(simulation, nodes).fixedShares().formed();
+          SimCluster cluster = SimCluster.of(simulation, nodes).fixedShares().formed();
           AtomicInteger sent = new AtomicInteger();
           cluster.network.addTap((_, _, _, message) -> {
             if (message instanceof ForwardMessages.ForwardBatch

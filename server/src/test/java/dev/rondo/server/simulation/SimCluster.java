@@ -367,10 +367,21 @@ final class SimCluster {
   }
 
   /** Asks a node to move its cluster into that of another node, until it accepts that. */
-void merge(SimMember asked, SimMember target) {
-simulation.runUntil("the clusters are in contact", Duration.ofSeconds(20), () -> { try { asked.node().admin().merge(target.node().ring().identity().founder()); return true; } catch (PlanRefusedException notYet) { return false; } }); }
+  void merge(SimMember asked, SimMember target) {
+    simulation.runUntil(
+        "the clusters are in contact",
+        Duration.ofSeconds(20),
+        () -> {
+          try {
+            asked.node().admin().merge(target.node().ring().identity().founder());
+            return true;
+          } catch (PlanRefusedException notYet) {
+            return false;
+          }
+        });
+  }
 
-/** Sends commands on a new connection, and waits for the answer to the last one. */
+  /** Sends commands on a new connection, and waits for the answer to the last one. */
   Answer ask(SimMember at, Level level, List<String> lines) {
     CompletableFuture<Answer> answer = new CompletableFuture<>();
     at.connect(Witness.NONE, level).send(lines, answer::complete);

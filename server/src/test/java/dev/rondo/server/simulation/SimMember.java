@@ -252,7 +252,7 @@ final class SimMember implements Inbox {
    * As {@link #isServing}; but the operator sends no clients to a node that warns of its cluster.
    */
   boolean takesClients() {
-    return isServing()  && !FormedRings.isLeftOver(this);
+    return isServing() && !FormedRings.isLeftOver(this);
   }
 
   /** The time that this running node uses. */

@@ -3,11 +3,7 @@ package dev.rondo.server.simulation;
 import static dev.rondo.server.simulation.CommitScene.scenes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.data.keyspace.Level;
-import dev.rondo.cluster.network.transport.ForwardMessages;
-import dev.rondo.cluster.simulation.Seeds;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;

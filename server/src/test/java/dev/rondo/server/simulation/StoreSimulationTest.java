@@ -16,8 +16,7 @@ final class StoreSimulationTest {
 
   @Test
   void fewRowsReachEveryPartOfTheTableAndComeBack() {
-    SimCluster cluster =
-        SimCluster.of(new Simulation(1), 5).slowPercent(10).fixedShares().formed();
+    SimCluster cluster = SimCluster.of(new Simulation(1), 5).slowPercent(10).fixedShares().formed();
     List<Kind> ofStrings = List.of(Kind.GET, Kind.SET_EX);
     List<Kind> ofHashes = List.of(Kind.HGETALL, Kind.HSET);
     Workload.start(

@@ -86,7 +86,7 @@ final class Visitors {
   private boolean areNewRingsFilled() {
     for (SimMember member : cluster.members) {
       Ring ring = member.machine.isRunning() ? member.node().ring() : null;
-      if (ring != null && ring.epoch() > checkedEpoch ) {
+      if (ring != null && ring.epoch() > checkedEpoch) {
         checkedEpoch = ring.epoch();
         return wasFlushed
             || sessions.stream()

@@ -1,5 +1,4 @@
 package dev.rondo.storage.store;
-import java.util.stream.IntStream;
 
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
@@ -11,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -159,12 +159,17 @@ public interface Store extends MerkleStore, AutoCloseable {
   long sizeWithExpiry(int database);
 
   /**
- * Whether this store has never had a row, and was never flushed. A member purges a row only in a settled slot, so that leaves a trace as well.
- */
-default boolean isUnused(int databases) {
-return settledUpTo() == 0 && flushedRows().retention().isEmpty() && IntStream.range(0, databases).allMatch(db -> size(db) == 0 && tombstones(db) == 0 && flushedUpTo(db) == 0); }
+   * Whether this store has never had a row, and was never flushed. A member purges a row only in a
+   * settled slot, so that leaves a trace as well.
+   */
+  default boolean isUnused(int databases) {
+    return settledUpTo() == 0
+        && flushedRows().retention().isEmpty()
+        && IntStream.range(0, databases)
+            .allMatch(db -> size(db) == 0 && tombstones(db) == 0 && flushedUpTo(db) == 0);
+  }
 
-/** The number of tombstones in a database. */
+  /** The number of tombstones in a database. */
   long tombstones(int database);
 
   /**

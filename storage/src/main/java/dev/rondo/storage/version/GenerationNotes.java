@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
  * How the generations of a key have ended: {@code cluster/REGIONS.md}. A generation begins with a
  * write that finds no key. Writes keep a {@link CausalHistory}.
  *
- * <p>The other fields are the notes of on-disk format 10, which only earlier releases wrote. They name a generation by its time of creation. A merge keeps the higher ones.
+ * <p>The other fields are the notes of on-disk format 10, which only earlier releases wrote. They
+ * name a generation by its time of creation. A merge keeps the higher ones.
  *
  * @param deleted the last generation that a client has deleted; 0 for none
  * @param lapsed the last generation that had expired or was evicted when the next one began

@@ -39,8 +39,9 @@ public final class RowVersion {
   private final long variant;
 
   /**
-   * Only earlier releases wrote it: the time of the last deletion that a provisional cluster acknowledged, because another
-   * cluster may have contents that the deletion has not seen; 0 for none. A merge keeps the later.
+   * Only earlier releases wrote it: the time of the last deletion that a provisional cluster
+   * acknowledged, because another cluster may have contents that the deletion has not seen; 0 for
+   * none. A merge keeps the later.
    */
   private final long notedDeletion;
 

@@ -82,12 +82,19 @@ class DataDirectoryTest {
   }
 
   @Test
-  void raisesAnOlderFormatToThatOfThePreviousRelease() throws IOException { TestStore.open(directory).close();
-Files.writeString(directory.resolve("NODE"), "format 11\nactor 0000000000001234\n");
-assertOpensAs(directory, 12); }
+  void raisesAnOlderFormatToThatOfThePreviousRelease() throws IOException {
+    TestStore.open(directory).close();
+    Files.writeString(directory.resolve("NODE"), "format 11\nactor 0000000000001234\n");
+    assertOpensAs(directory, 12);
+  }
 
-@Test void checkpointHasTheFormatOfItsStore() { try (TestStore store = TestStore.open(directory.resolve("data"))) { store.store.checkpoint(directory.resolve("copy")); }
-assertOpensAs(directory.resolve("copy"), 12); }
+  @Test
+  void checkpointHasTheFormatOfItsStore() {
+    try (TestStore store = TestStore.open(directory.resolve("data"))) {
+      store.store.checkpoint(directory.resolve("copy"));
+    }
+    assertOpensAs(directory.resolve("copy"), 12);
+  }
 
   private static void assertOpensAs(Path data, int format) {
     try (TestStore store = TestStore.open(data)) {

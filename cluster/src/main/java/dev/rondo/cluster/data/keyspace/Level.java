@@ -19,8 +19,8 @@ public sealed interface Level {
     LOCAL_QUORUM,
     EACH_QUORUM,
     /**
-     * Needs a majority and the lease of the slot. Fallback nodes never count for it,
-     * whatever the settings.
+     * Needs a majority and the lease of the slot. Fallback nodes never count for it, whatever the
+     * settings.
      */
     SERIAL,
     /** The guarantees of {@link #SERIAL} among the replicas of one region. */

@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -55,7 +54,7 @@ public final class Replica {
   private final Keyspace keyspace;
   private final RowEncoding encoding = new RowEncoding(this);
   private final EventQueue eventQueue = new EventQueue();
-  
+
   private final Map<Integer, Long> reportedFlushes = new ConcurrentHashMap<>();
   private volatile PutListener listener = PutListener.NONE;
   private volatile KeyEventListener events = KeyEventListener.NONE;
@@ -90,13 +89,8 @@ public final class Replica {
     this.undoWindow = new UndoWindow(store, deletions == Deletions.PURGE, this::lastFlush);
     this.versioning =
         new Versioning(
-            store.actor(),
-            hybridClock,
-            deletions,
-            pruning,
-            
-            undoWindow::isOpen,
-            generations);
+            store.actor(), hybridClock, deletions, pruning, undoWindow::isOpen, generations);
+
     Supplier<KeyLocks.Age> now = () -> new KeyLocks.Age(hybridClock.next(), store.actor());
     this.locks = new KeyLocks(now);
     this.regionLocks = new KeyLocks(now);

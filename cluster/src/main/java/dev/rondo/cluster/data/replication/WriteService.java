@@ -1,7 +1,6 @@
 package dev.rondo.cluster.data.replication;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.Timers;
@@ -325,11 +324,7 @@ public final class WriteService {
     @Override
     public void success(Boolean merged) {
       IncomingRow row = record.onlyRow();
-      if (!merged
-          && importer != null
-          && row != null
-          && !hasFetched
-          ) {
+      if (!merged && importer != null && row != null && !hasFetched) {
         hasFetched = true;
         KnownValues.read(local, row.key(), known -> fetchRest(row, known));
         return;

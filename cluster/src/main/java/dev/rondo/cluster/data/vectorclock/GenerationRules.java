@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GenerationRules {
   private volatile BooleanSupplier hasRegions = () -> false;
-  
+
   private volatile Predicate<Key> hasFinalDeletion = _ -> false;
   private volatile Predicate<Key> hasCounterRule = _ -> false;
 
@@ -56,7 +56,9 @@ public final class GenerationRules {
       long nowMillis) {}
 
   /** Sets the test for whether the cluster has several regions, so that writes get notes. */
-public void applyWhile(BooleanSupplier regions) { hasRegions = regions; }
+  public void applyWhile(BooleanSupplier regions) {
+    hasRegions = regions;
+  }
 
   /** Sets the keys whose deletion beats all concurrent updates. */
   public void finalDeletionOf(Predicate<Key> keys) {
@@ -70,7 +72,7 @@ public void applyWhile(BooleanSupplier regions) { hasRegions = regions; }
 
   /** Whether the increments of a key merge as such. */
   public boolean sumsCounters(Key key) {
-    return hasCounterRule.test(key) && hasRegions.getAsBoolean() ;
+    return hasCounterRule.test(key) && hasRegions.getAsBoolean();
   }
 
   /** Whether writes to a row get the notes. */
@@ -98,7 +100,7 @@ public void applyWhile(BooleanSupplier regions) { hasRegions = regions; }
 
   /** A new version with its notes, and with the time of creation of its generation. */
   public Entry noted(@Nullable Entry stored, Entry written, Write write) {
-    
+
     boolean isLive = stored != null && stored.isLive(write.nowMillis());
     boolean creates = !isLive && !written.isTombstone() && write.kind() != Kind.WRITE_BACK;
     boolean isFirm = creates || (isLive && isFirm(write.key(), write.kind()));

@@ -4,7 +4,6 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.HybridClock;
 import dev.rondo.storage.version.LeaseActors;
 import dev.rondo.storage.version.RowVersion;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 
 /**
@@ -22,19 +21,11 @@ public record Versioning(
     HybridClock clock,
     Deletions deletions,
     ClockPruning pruning,
-    
     IntPredicate isUndoable,
     GenerationRules generations) {
 
   public Versioning(long actor, HybridClock clock, Deletions deletions) {
-    this(
-        actor,
-        clock,
-        deletions,
-        ClockPruning.DEFAULT,
-        
-        _ -> false,
-        new GenerationRules());
+    this(actor, clock, deletions, ClockPruning.DEFAULT, _ -> false, new GenerationRules());
   }
 
   /**
@@ -69,7 +60,6 @@ public record Versioning(
   public Versioning as(long otherActor) {
     return otherActor == actor
         ? this
-        : new Versioning(
-            otherActor, clock, deletions, pruning,  isUndoable, generations);
+        : new Versioning(otherActor, clock, deletions, pruning, isUndoable, generations);
   }
 }

@@ -1,6 +1,5 @@
 package dev.rondo.cluster.membership.gossip;
 
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.membership.gossip.GossipPacket.Delta;
 import dev.rondo.cluster.membership.gossip.GossipPacket.Digest;
@@ -37,7 +36,7 @@ final class Gossiper {
   private final StatePackets statePackets;
   private final Refutation refutation;
   private final OutdatedNodes outdated;
-  
+
   private final long intervalNanos;
   private final List<Outgoing> out = new ArrayList<>();
   private long lastTickNanos;
@@ -62,7 +61,7 @@ final class Gossiper {
     this.statePackets = new StatePackets(config.maxMembers());
     this.refutation = new Refutation(table, config.refuteIntervalMillis());
     this.outdated = new OutdatedNodes(config.maxMembers(), clusterVersion);
-    
+
     this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(config.intervalMillis());
     this.lastTickNanos = nowNanos;
     this.suspicionsSentNanos = nowNanos - intervalNanos;
@@ -107,8 +106,7 @@ final class Gossiper {
     detector.check(nowNanos);
     forgetSilentStrangers();
     applyChanges(nowNanos);
-    List<NodeAddress> to =
-        new ArrayList<>(peers.membersByRegion());
+    List<NodeAddress> to = new ArrayList<>(peers.membersByRegion());
     to.addAll(peers.suspects(1));
     to.addAll(peers.seed());
     for (NodeAddress peer : to) {
@@ -189,7 +187,7 @@ final class Gossiper {
     NodeAddress to = digest.sender();
     exchange.fit(comparison.give()).ifPresent(delta -> out.add(new Outgoing(to, delta)));
     boolean stateIsOld = shared.isOlderThan(digest.epoch(), digest.tieBreak());
-    boolean isFar =  peers.isFar(from);
+    boolean isFar = peers.isFar(from);
     boolean hasNews = !comparison.rows().isEmpty() && (!isFar || exchange.differsMuch(digest));
     if (!digest.answer() && (hasNews || stateIsOld)) {
       out.add(new Outgoing(to, exchange.answer(comparison.rows(), shared)));

@@ -22,7 +22,7 @@ final class ReportCodec {
   private static final byte HAS_SHARE = 2;
   private static final byte HAS_CLUSTER = 4;
   private static final byte DONOR = 8;
-private static final int UNUSED = 16;
+  private static final int UNUSED = 16;
   private static final List<LeaseShare.Phase> PHASES = List.of(LeaseShare.Phase.values());
 
   private ReportCodec() {}
@@ -48,7 +48,8 @@ private static final int UNUSED = 16;
         (member.isFull() ? FULL : 0)
             | (share.isFull() ? 0 : HAS_SHARE)
             | (cluster == null ? 0 : HAS_CLUSTER)
-            | (member.affiliation().isDonor() ? DONOR : 0) | (member.affiliation().isUnused() ? UNUSED : 0);
+            | (member.affiliation().isDonor() ? DONOR : 0)
+            | (member.affiliation().isUnused() ? UNUSED : 0);
     boolean hasFlags = flags != 0 || member.directPort() > 0;
     boolean hasMore = member.sentinelPort() > 0 || hasFlags;
     if (member.tlsPort() > 0 || hasMore) {
@@ -130,7 +131,9 @@ private static final int UNUSED = 16;
             (flags & HAS_SHARE) == 0 ? LeaseShare.FULL : readShare(from),
             readOptionalPort(from),
             new Affiliation(
-                (flags & HAS_CLUSTER) == 0 ? null : new NodeId(from.i64()), (flags & DONOR) != 0, (flags & UNUSED) != 0));
+                (flags & HAS_CLUSTER) == 0 ? null : new NodeId(from.i64()),
+                (flags & DONOR) != 0,
+                (flags & UNUSED) != 0));
     return Report.received(member, suspicions, contents);
   }
 

@@ -15,7 +15,7 @@ public final class BusContext {
   private final RandomGenerator random;
   private final LongSupplier nanoClock;
   private final RefusalLog refusals;
-  
+
   private final Map<ConnectionClass, ConnectionTraffic> traffic =
       new EnumMap<>(ConnectionClass.class);
 

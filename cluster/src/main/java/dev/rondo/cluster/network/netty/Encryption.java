@@ -16,8 +16,6 @@ public interface Encryption {
         @Override
         public void connect(Channel channel) {}
 
-        
-
         @Override
         public boolean isOptional() {
           return false;

@@ -3,13 +3,11 @@ package dev.rondo.cluster.network.netty;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
 
-import dev.rondo.cluster.network.netty.PeerAdmission.Demand;
 import dev.rondo.cluster.network.netty.Refusal.Reason;
 import dev.rondo.cluster.network.transport.ConnectionClass;
 import dev.rondo.cluster.network.transport.FieldWriter;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,7 +57,6 @@ final class Handshake {
   private byte @Nullable [] ownHello;
   private byte @Nullable [] otherHello;
   private @Nullable RemoteNode remote;
-  
 
   private Handshake(
       Identity self, boolean connecting, @Nullable ConnectionClass connectionClass, byte[] nonce) {
@@ -114,7 +111,6 @@ final class Handshake {
       } else if (packet.kind() == Packet.HELLO && otherHello == null) {
         return greeted(packet.body());
       } else if (packet.kind() == (connecting ? Packet.WELCOME : Packet.PROOF)
-          
           && ownHello != null
           && otherHello != null
           && remote != null) {
@@ -149,7 +145,11 @@ final class Handshake {
       return refuse(Reason.MALFORMED, "not the requested class of connection");
     }
     connectionClass = hello.connectionClass();
-    return new Answer(connecting ? new Packet(Packet.PROOF, prove(self.secrets(), CONNECTING, requireNonNull(ownHello), body)) : hello(connectionClass));
+    return new Answer(
+        connecting
+            ? new Packet(
+                Packet.PROOF, prove(self.secrets(), CONNECTING, requireNonNull(ownHello), body))
+            : hello(connectionClass));
   }
 
   private static byte[] prove(List<ClusterSecret> secrets, byte[]... parts) {

@@ -37,8 +37,7 @@ final class HandshakeHandler extends ByteToMessageDecoder {
   private final Handshake handshake;
   private final boolean connecting;
   private final int timeoutMillis;
-  
-  
+
   private final Outcome outcome;
   private @Nullable Future<?> timeout;
   private boolean over;
@@ -47,8 +46,7 @@ final class HandshakeHandler extends ByteToMessageDecoder {
     this.handshake = handshake;
     this.connecting = connecting;
     this.timeoutMillis = context.limits().handshakeTimeoutMillis();
-    
-    
+
     this.outcome = outcome;
   }
 
@@ -66,7 +64,7 @@ final class HandshakeHandler extends ByteToMessageDecoder {
                 TimeUnit.MILLISECONDS);
     if (connecting) {
       send(ctx, handshake.opening());
-    } 
+    }
   }
 
   @Override
@@ -87,7 +85,7 @@ final class HandshakeHandler extends ByteToMessageDecoder {
     int kind = in.getUnsignedByte(in.readerIndex() + 4);
     byte[] body = new byte[bodyLength(in)];
     in.skipBytes(Packet.HEADER_BYTES).readBytes(body);
-    
+
     take(ctx, handshake.receive(new Packet(kind, body)));
   }
 

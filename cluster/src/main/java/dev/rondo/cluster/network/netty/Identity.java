@@ -15,10 +15,7 @@ import java.util.List;
  *     rotation the previous one
  */
 public record Identity(
-    NodeId node,
-    NodeAddress address,
-    String clusterName,
-    List<ClusterSecret> secrets) {
+    NodeId node, NodeAddress address, String clusterName, List<ClusterSecret> secrets) {
   public Identity {
     secrets = List.copyOf(secrets);
     if (clusterName.getBytes(UTF_8).length > Hello.MAX_TEXT_BYTES

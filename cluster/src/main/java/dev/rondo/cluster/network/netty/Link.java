@@ -224,7 +224,7 @@ final class Link implements Wire.Owner {
       return;
     }
     BusContext context = shared.context();
-    
+
     ChannelFuture connecting =
         new Bootstrap()
             .group(loop)

@@ -17,5 +17,4 @@ record Packet(int kind, byte[] body) {
   static final int PROOF = 2;
   static final int WELCOME = 3;
   static final int REFUSED = 4;
-  
 }

@@ -45,7 +45,6 @@ public sealed interface Message
           RecoveryMessages.RollbackCounter,
           RecoveryMessages.Recover,
           RegionMessages.Envelope,
-          
           RegionMessages.AskReport,
           RegionMessages.CompareSlots {
     long id();
@@ -93,7 +92,6 @@ public sealed interface Message
           RepairMessages.HashesReply,
           RepairMessages.VersionsReply,
           RecoveryMessages.RollbackCounterReply,
-          
           RegionMessages.Report,
           RegionMessages.ComparedSlots {
     /** Whether it may show an uncommitted change of the replying node. Is not transmitted. */

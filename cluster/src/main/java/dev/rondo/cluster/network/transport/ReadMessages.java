@@ -89,7 +89,7 @@ public interface ReadMessages {
    */
   record ReadReply(long id, Status status, byte @Nullable [] row, long term) implements Reply {
     private static final int HAS_ROW = 1;
-    
+
     private static final int HAS_TERM = 4;
 
     static final Kind<ReadReply, MessageReader> KIND =

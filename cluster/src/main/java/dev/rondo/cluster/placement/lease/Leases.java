@@ -1,7 +1,6 @@
 package dev.rondo.cluster.placement.lease;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.Invariants;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Timers;
@@ -511,7 +510,7 @@ public final class Leases implements SlotLeases {
           // requests would keep it so.
           @Override
           public void failed(Requests.Failure failure) {
-            series.setKnown(failure == Requests.Failure.LATE );
+            series.setKnown(failure == Requests.Failure.LATE);
           }
         });
   }

@@ -11,7 +11,8 @@ import java.util.stream.Stream;
  * @param founder the node that bootstrapped the cluster; its random id is the cluster's id
  * @param version the {@link ClusterVersion}; it only rises
  * @param bootstrapMillis when the cluster was bootstrapped; 0 if an earlier release did that
- * @param isProvisional whether release 0.4.0 or an earlier one bootstrapped it without a majority of its seeds, and that majority has not joined since
+ * @param isProvisional whether release 0.4.0 or an earlier one bootstrapped it without a majority
+ *     of its seeds, and that majority has not joined since
  * @param substitutions the latest ones, in their order
  */
 public record ClusterIdentity(

@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Creates a cluster's first ring. A seed that reaches no majority of its seeds may have lost its
- * disk while the cluster runs on without it. So it waits for that majority, unless it is told not to; see {@code cluster/RING.md}. For one thread at a time.
+ * disk while the cluster runs on without it. So it waits for that majority, unless it is told not
+ * to; see {@code cluster/RING.md}. For one thread at a time.
  */
 public final class Bootstrap {
   private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
@@ -135,8 +136,9 @@ public final class Bootstrap {
   }
 
   /**
- * Confirms a provisional cluster, which an earlier release bootstrapped without a majority of its seeds. Seeds count when they are in the ring, because those of another cluster may be live members,
-   * too. The founder's seeds decide: a node that joined later may name only the founder.
+   * Confirms a provisional cluster, which an earlier release bootstrapped without a majority of its
+   * seeds. Seeds count when they are in the ring, because those of another cluster may be live
+   * members, too. The founder's seeds decide: a node that joined later may name only the founder.
    */
   private void confirm(MembershipView view, Topology topology, long ageNanos) {
     Ring ring = topology.ring();

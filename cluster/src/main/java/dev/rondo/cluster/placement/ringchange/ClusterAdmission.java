@@ -1,11 +1,11 @@
 package dev.rondo.cluster.placement.ringchange;
-import dev.rondo.cluster.placement.ring.Donors;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.membership.gossip.Member;
 import dev.rondo.cluster.membership.gossip.Membership;
 import dev.rondo.cluster.membership.gossip.MembershipView;
 import dev.rondo.cluster.network.transport.Message;
+import dev.rondo.cluster.placement.ring.Donors;
 import dev.rondo.cluster.placement.ring.Ring;
 import dev.rondo.cluster.placement.ring.RingNode;
 import java.util.Objects;
@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The only way into a cluster; see "Admission" in {@code cluster/RING.md}. Nodes of different clusters exchange only gossip. Contact alone makes no cluster that has stored a key enter another.
- * Thread-safe.
+ * The only way into a cluster; see "Admission" in {@code cluster/RING.md}. Nodes of different
+ * clusters exchange only gossip. Contact alone makes no cluster that has stored a key enter
+ * another. Thread-safe.
  */
 public final class ClusterAdmission {
   /** What an operator can do about a node of another cluster. */
@@ -36,11 +37,11 @@ public final class ClusterAdmission {
   private static final int TICKS_TO_MEET_ALL = 8;
 
   /** An operator's consent to a merge lasts for this many ticks: a minute. */
-private static final int TICKS_OF_CONSENT = 240;
+  private static final int TICKS_OF_CONSENT = 240;
 
-private record Consent(NodeId cluster, long lastTick) {}
+  private record Consent(NodeId cluster, long lastTick) {}
 
-private final RingHolder rings;
+  private final RingHolder rings;
   private final Membership membership;
 
   /** Used only by {@link #tick}. */
@@ -49,11 +50,11 @@ private final RingHolder rings;
   /** For how long this node has been in contact with others, and with at most one cluster. */
   private volatile long undisputedTicks;
 
-/** For how long a node of another cluster has reported that it has stored a key. */
-private volatile long usedStrangerTicks;
+  /** For how long a node of another cluster has reported that it has stored a key. */
+  private volatile long usedStrangerTicks;
 
-private volatile long ticks;
-private volatile @Nullable Consent consent;
+  private volatile long ticks;
+  private volatile @Nullable Consent consent;
 
   public ClusterAdmission(RingHolder rings, Membership membership) {
     this.rings = rings;
@@ -71,52 +72,86 @@ private volatile @Nullable Consent consent;
   }
 
   /**
- * Lets this node, and after it the others of its ring, enter another cluster.
- *
- * @throws PlanRefusedException if that is not possible now
- */
-public void merge(NodeId cluster) {
-MembershipView view = membership.view();
-Ring own = rings.ring();
-if (own == null) { throw new PlanRefusedException("this node has no ring"); }
-if (own.identity().founder().equals(cluster)) { throw new PlanRefusedException("this node is in cluster " + cluster + " already"); }
-if (strangersOf(view, cluster).findAny().isEmpty()) { throw new PlanRefusedException("no node of cluster " + cluster + " is in contact"); }
-if (!isWhole(own, live(view))) { throw new PlanRefusedException("a node of this cluster is down: start or forget it first"); }
-consent = new Consent(cluster, ticks + TICKS_OF_CONSENT); }
+   * Lets this node, and after it the others of its ring, enter another cluster.
+   *
+   * @throws PlanRefusedException if that is not possible now
+   */
+  public void merge(NodeId cluster) {
+    MembershipView view = membership.view();
+    Ring own = rings.ring();
+    if (own == null) {
+      throw new PlanRefusedException("this node has no ring");
+    }
+    if (own.identity().founder().equals(cluster)) {
+      throw new PlanRefusedException("this node is in cluster " + cluster + " already");
+    }
+    if (strangersOf(view, cluster).findAny().isEmpty()) {
+      throw new PlanRefusedException("no node of cluster " + cluster + " is in contact");
+    }
+    if (!isWhole(own, live(view))) {
+      throw new PlanRefusedException("a node of this cluster is down: start or forget it first");
+    }
+    consent = new Consent(cluster, ticks + TICKS_OF_CONSENT);
+  }
 
-/** Whether this node may take a cluster's ring as its first, or in place of its own. */
-private boolean mayEnter(@Nullable Ring own, Ring other, Donors ofOther) {
-MembershipView view = membership.view();
-NodeId self = view.self().id();
-Set<NodeId> live = live(view);
-if (own == null) { return other.contains(self) || serves(other, live) || (undisputedTicks >= TICKS_TO_MEET_ALL && live.stream().anyMatch(other::contains)); }
-NodeId cluster = other.identity().founder();
-Set<NodeId> there = strangersOf(view, cluster).map(Member::id).collect(Collectors.toSet());
-// the first node of a ring that enters another cluster records the others there
-boolean follows = ofOther.active().contains(self) && there.stream().anyMatch(own::contains);
-boolean leads = isWhole(own, live) && (hasConsent(cluster) || yields(view, own, other));
-// the other cluster may be missing the very node that this one is to replace
-boolean mayBeWipedSeed = own.identity().isProvisional() || !own.isFullyReplicated();
-return (follows || leads) && (mayBeWipedSeed ? serves(other, there) : isWhole(other, there)); }
+  /** Whether this node may take a cluster's ring as its first, or in place of its own. */
+  private boolean mayEnter(@Nullable Ring own, Ring other, Donors ofOther) {
+    MembershipView view = membership.view();
+    NodeId self = view.self().id();
+    Set<NodeId> live = live(view);
+    if (own == null) {
+      return other.contains(self)
+          || serves(other, live)
+          || (undisputedTicks >= TICKS_TO_MEET_ALL && live.stream().anyMatch(other::contains));
+    }
+    NodeId cluster = other.identity().founder();
+    Set<NodeId> there = strangersOf(view, cluster).map(Member::id).collect(Collectors.toSet());
+    // the first node of a ring that enters another cluster records the others there
+    boolean follows = ofOther.active().contains(self) && there.stream().anyMatch(own::contains);
+    boolean leads = isWhole(own, live) && (hasConsent(cluster) || yields(view, own, other));
+    // the other cluster may be missing the very node that this one is to replace
+    boolean mayBeWipedSeed = own.identity().isProvisional() || !own.isFullyReplicated();
+    return (follows || leads) && (mayBeWipedSeed ? serves(other, there) : isWhole(other, there));
+  }
 
-private boolean hasConsent(NodeId cluster) { Consent given = consent; return given != null && given.cluster().equals(cluster) && ticks <= given.lastTick(); }
+  private boolean hasConsent(NodeId cluster) {
+    Consent given = consent;
+    return given != null && given.cluster().equals(cluster) && ticks <= given.lastTick();
+  }
 
-/**
- * Whether this cluster has never stored a key, and so gives way. If it has precedence, it first waits until all nodes of the other know that theirs has one: otherwise each could enter the other.
- */
-private boolean yields(MembershipView view, Ring own, Ring other) {
-boolean isUnused = rings.donors().active().isEmpty() && view.live().stream().allMatch(node -> node.affiliation().isUnused())
-&& own.nodes().stream().map(RingNode::id).allMatch(view::isLive);
-return isUnused && (other.supersedes(own) || (usedStrangerTicks >= TICKS_TO_MEET_ALL && strangersOf(view, other.identity().founder()).anyMatch(node -> !node.affiliation().isUnused()))); }
+  /**
+   * Whether this cluster has never stored a key, and so gives way. If it has precedence, it first
+   * waits until all nodes of the other know that theirs has one: otherwise each could enter the
+   * other.
+   */
+  private boolean yields(MembershipView view, Ring own, Ring other) {
+    boolean isUnused =
+        rings.donors().active().isEmpty()
+            && view.live().stream().allMatch(node -> node.affiliation().isUnused())
+            && own.nodes().stream().map(RingNode::id).allMatch(view::isLive);
+    return isUnused
+        && (other.supersedes(own)
+            || (usedStrangerTicks >= TICKS_TO_MEET_ALL
+                && strangersOf(view, other.identity().founder())
+                    .anyMatch(node -> !node.affiliation().isUnused())));
+  }
 
-private static Stream<Member> strangersOf(MembershipView view, NodeId cluster) { return view.strangers().stream().filter(node -> cluster.equals(node.affiliation().cluster())); }
+  private static Stream<Member> strangersOf(MembershipView view, NodeId cluster) {
+    return view.strangers().stream().filter(node -> cluster.equals(node.affiliation().cluster()));
+  }
 
-private static Set<NodeId> live(MembershipView view) { return Stream.concat(view.live().stream(), view.strangers().stream()).map(Member::id).collect(Collectors.toSet()); }
+  private static Set<NodeId> live(MembershipView view) {
+    return Stream.concat(view.live().stream(), view.strangers().stream())
+        .map(Member::id)
+        .collect(Collectors.toSet());
+  }
 
-/** A node of another cluster as messages name it. */
-public static String describe(Member stranger) { return "%s (cluster %s)".formatted(stranger.clientAddress(), stranger.affiliation().cluster()); }
+  /** A node of another cluster as messages name it. */
+  public static String describe(Member stranger) {
+    return "%s (cluster %s)".formatted(stranger.clientAddress(), stranger.affiliation().cluster());
+  }
 
-private static boolean isWhole(Ring ring, Set<NodeId> live) {
+  private static boolean isWhole(Ring ring, Set<NodeId> live) {
     return ring.nodes().stream().map(RingNode::id).allMatch(live::contains);
   }
 
@@ -141,12 +176,16 @@ private static boolean isWhole(Ring ring, Set<NodeId> live) {
             .count();
     undisputedTicks = clusters > 1 || view.liveOthers().isEmpty() ? 0 : undisputedTicks + 1;
     strangerTicks = view.strangers().isEmpty() ? 0 : strangerTicks + 1;
-boolean isAnyUsed = view.strangers().stream().anyMatch(node -> !node.affiliation().isUnused());
-usedStrangerTicks = isAnyUsed ? usedStrangerTicks + 1 : 0;
-ticks = ticks + 1;
+    boolean isAnyUsed = view.strangers().stream().anyMatch(node -> !node.affiliation().isUnused());
+    usedStrangerTicks = isAnyUsed ? usedStrangerTicks + 1 : 0;
+    ticks = ticks + 1;
     if (strangerTicks % TICKS_A_REMINDER == TICKS_UNTIL_LOGGED) {
       LOG.error(
-          "refused the nodes at {}: they do not belong to this node's cluster {}. {}. Here that is: rondo merge {}", view.strangers().stream().map(ClusterAdmission::describe).toList(), view.self().affiliation().cluster(), REMEDY, view.strangers().getFirst().affiliation().cluster());
+          "refused the nodes at {}: they do not belong to this node's cluster {}. {}. Here that is: rondo merge {}",
+          view.strangers().stream().map(ClusterAdmission::describe).toList(),
+          view.self().affiliation().cluster(),
+          REMEDY,
+          view.strangers().getFirst().affiliation().cluster());
     }
   }
 }

@@ -6,9 +6,6 @@ import dev.rondo.cluster.StateFile;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.Loop;
 import dev.rondo.cluster.async.Scheduler;
-import dev.rondo.cluster.data.keyspace.Consistency;
-import dev.rondo.cluster.data.keyspace.Keyspace;
-import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.cluster.membership.gossip.Affiliation;
 import dev.rondo.cluster.membership.gossip.Member;
@@ -23,13 +20,8 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.ScanChunk;
-import dev.rondo.storage.store.Store;
-import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,8 +29,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Brings this node's data to the cluster whose ring has replaced its own, or that it enters as a
  * single node. Until then it is a <i>donor</i>: it sends all rows in turn, and at once those that a
- * request needs.  The node's
- * slots are not cleared meanwhile, and a restart begins again. Thread-safe.
+ * request needs. The node's slots are not cleared meanwhile, and a restart begins again.
+ * Thread-safe.
  */
 public final class ClusterMerge {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterMerge.class);
@@ -63,7 +55,6 @@ public final class ClusterMerge {
       Membership membership,
       DonorRegistration registration,
       RowHandover rows,
-      
       Scheduler scheduler,
       StateFile file,
       int databases,
@@ -76,12 +67,10 @@ public final class ClusterMerge {
   private final Dependencies node;
   private final NodeId self;
 
-  
-
   // Changed with this object's lock.
   private volatile FormerSlots pending;
   private volatile @Nullable Run running;
-private volatile boolean isUnused;
+  private volatile boolean isUnused;
 
   /** Null once the other nodes have had the time to follow. */
   private volatile @Nullable Ring formerRing;
@@ -91,7 +80,7 @@ private volatile boolean isUnused;
     this.node = node;
     this.self = node.state().self();
     this.isUnused = node.local().store().isUnused(node.databases());
-FormerSlots saved = FormerSlots.decode(node.file().load());
+    FormerSlots saved = FormerSlots.decode(node.file().load());
     this.pending = node.rings().ring() == null && !isUnused ? FormerSlots.ofSingleNode() : saved;
     node.rings().beforeAnotherCluster(this::entering);
     node.rings().addListener((_, _) -> announce());
@@ -107,7 +96,8 @@ FormerSlots saved = FormerSlots.decode(node.file().load());
     Ring ring = node.rings().ring();
     node.membership()
         .setAffiliation(
-            new Affiliation(ring == null ? null : ring.identity().founder(), isInProgress(), isUnused));
+            new Affiliation(
+                ring == null ? null : ring.identity().founder(), isInProgress(), isUnused));
   }
 
   private synchronized void entering(@Nullable Topology before, Topology after) {
@@ -137,7 +127,10 @@ FormerSlots saved = FormerSlots.decode(node.file().load());
 
   /** Begins a merge that is due; called regularly. */
   public void tick() {
-if (isUnused && !node.local().store().isUnused(node.databases())) { isUnused = false; announce(); }
+    if (isUnused && !node.local().store().isUnused(node.databases())) {
+      isUnused = false;
+      announce();
+    }
     // these take the lock of the ring, whose listeners take this object's lock
     node.registration().update(isInProgress());
     if (!isInProgress() || running != null || !node.registration().confirm()) {
@@ -152,7 +145,7 @@ if (isUnused && !node.local().store().isUnused(node.databases())) { isUnused = f
         return;
       }
       run = new Run(node.local().nextHybridTime());
-      
+
       running = run;
     }
     LOG.info("handing this node's data over to the cluster that it has entered");
@@ -213,7 +206,8 @@ if (isUnused && !node.local().store().isUnused(node.databases())) { isUnused = f
         run.equals(running)
             ? retrying(() -> handOver(run, row, ended), () -> ended.success(Done.DONE))
             : ended;
-    node.rows().send(row.key(), run.since(), done); }
+    node.rows().send(row.key(), run.since(), done);
+  }
 
   /** Hands over the row of a key that a request needs. The answer is OK if there is none, too. */
   void handOverNow(Key key, Consumer<Message.Status> answer) {
@@ -227,7 +221,10 @@ if (isUnused && !node.local().store().isUnused(node.databases())) { isUnused = f
             done.success(Done.DONE);
           } else if (run == null) {
             answer.accept(Message.Status.NOT_READY);
-          } else { node.rows().send(key, run.since(), done); } };
+          } else {
+            node.rows().send(key, run.since(), done);
+          }
+        };
     node.local().storedHere(key, false, Completions.<@Nullable Entry>then(done, send));
   }
 
@@ -243,7 +240,7 @@ if (isUnused && !node.local().store().isUnused(node.databases())) { isUnused = f
   private synchronized void finish(Run run) {
     if (run.equals(running)) {
       running = null;
-      
+
       save(FormerSlots.NONE);
       announce();
       LOG.info("this node's data is handed over");

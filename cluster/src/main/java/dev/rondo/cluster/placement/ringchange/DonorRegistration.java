@@ -1,6 +1,5 @@
 package dev.rondo.cluster.placement.ringchange;
 
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.membership.gossip.Membership;
 import dev.rondo.cluster.membership.gossip.MembershipView;
@@ -71,7 +70,8 @@ public final class DonorRegistration {
    */
   boolean confirm() {
     Topology topology = rings.topology();
-    if (topology == null) { return false;
+    if (topology == null) {
+      return false;
     }
     MembershipView view = membership.view();
     Donors donors = rings.donors();

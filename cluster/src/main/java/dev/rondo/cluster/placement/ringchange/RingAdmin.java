@@ -30,10 +30,17 @@ public final class RingAdmin {
   private final Membership membership;
   private final RingHolder rings;
   private final Plans plans;
-  private final NodeRemoval forgetting; private final ClusterAdmission admission;
+  private final NodeRemoval forgetting;
+  private final ClusterAdmission admission;
   private final TokenAllocator allocator;
 
-  public RingAdmin(Membership membership, RingHolder rings, Plans plans, NodeRemoval forgetting, ClusterAdmission admission) { this.admission = admission;
+  public RingAdmin(
+      Membership membership,
+      RingHolder rings,
+      Plans plans,
+      NodeRemoval forgetting,
+      ClusterAdmission admission) {
+    this.admission = admission;
     this.membership = membership;
     this.rings = rings;
     this.plans = plans;
@@ -42,9 +49,11 @@ public final class RingAdmin {
   }
 
   /** Starts to move this cluster's nodes and data into another cluster. */
-public void merge(NodeId cluster) { admission.merge(cluster); }
+  public void merge(NodeId cluster) {
+    admission.merge(cluster);
+  }
 
-/** Starts to remove a node that is permanently lost. */
+  /** Starts to remove a node that is permanently lost. */
   public ForgetResult forget(NodeId node) {
     return forgetting.forget(node);
   }

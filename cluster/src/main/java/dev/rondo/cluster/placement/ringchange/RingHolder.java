@@ -2,7 +2,6 @@ package dev.rondo.cluster.placement.ringchange;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.ClusterVersion;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.StateFile;
 import dev.rondo.cluster.membership.gossip.SharedState;
@@ -23,7 +22,6 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
-import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,9 +62,11 @@ public final class RingHolder implements SharedState {
   private volatile boolean dismissed;
 
   /** Decides whether this node takes the ring of a cluster that it is not in. */
-interface Entry { boolean allows(@Nullable Ring own, Ring other, Donors ofOther); }
+  interface Entry {
+    boolean allows(@Nullable Ring own, Ring other, Donors ofOther);
+  }
 
-public RingHolder(NodeId self, StateFile store) {
+  public RingHolder(NodeId self, StateFile store) {
     this(self, store, Runnable::run);
   }
 
@@ -144,7 +144,8 @@ public RingHolder(NodeId self, StateFile store) {
   }
 
   /** Sets the condition for the first ring, and for that of another cluster. */
-  void enterOnlyIf(Entry condition) { entry = condition;
+  void enterOnlyIf(Entry condition) {
+    entry = condition;
   }
 
   /** Sets which nodes of its former ring this node records as donors in another cluster. */
@@ -227,7 +228,10 @@ public RingHolder(NodeId self, StateFile store) {
     Topology before = topology;
     boolean isSameCluster = before != null && newer.identity().isSameCluster(before.identity());
     if (before != null && isSameCluster) {
-if (!newer.supersedes(before)) { record(offered); return; }
+      if (!newer.supersedes(before)) {
+        record(offered);
+        return;
+      }
       // its proposer may not have received the latest change of the identity
       ClusterIdentity merged = newer.identity().merged(before.identity());
       if (!merged.equals(newer.identity())) {

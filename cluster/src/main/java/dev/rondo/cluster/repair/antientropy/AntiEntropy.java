@@ -159,7 +159,9 @@ public final class AntiEntropy {
     this.parts =
         new RepairParts(store, local, new LeafChunks(store), client, scheduler, settings, null);
     this.purge =
-        new Purge(store, databases,
+        new Purge(
+            store,
+            databases,
             local.undoWindow(),
             scheduler,
             local::nowMillis,

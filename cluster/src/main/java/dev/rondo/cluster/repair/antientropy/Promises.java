@@ -68,7 +68,6 @@ final class Promises {
         state.isCaughtUp(state.self())
             && ageMillis > 0
             && sources.hints().targets().isEmpty()
-            
             && !sources.isMoving().getAsBoolean()
             && !sources.offersClone().test(upTo)
             && !requests.hasWriteOlderThan(Math.min(ageMillis, settleAgeMillis) / 2);

@@ -34,7 +34,8 @@ final class Purge {
   private static final Logger LOG = LoggerFactory.getLogger(Purge.class);
   private static final int MAX_SLOTS = 64;
 
-  private final Store store; private final int databases;
+  private final Store store;
+  private final int databases;
   private final UndoWindow undoWindow;
   private final Scheduler scheduler;
   private final LongSupplier wallMillis;
@@ -59,14 +60,17 @@ final class Purge {
    *     the key may not have expired by another node's clock
    * @param onIntent receives the keys whose tombstones stay because they have a write intent
    */
-  Purge(Store store, int databases,
+  Purge(
+      Store store,
+      int databases,
       UndoWindow undoWindow,
       Scheduler scheduler,
       LongSupplier wallMillis,
       long expiryMarginMillis,
       Consumer<Key> onIntent) {
     this.onIntent = onIntent;
-    this.store = store; this.databases = databases;
+    this.store = store;
+    this.databases = databases;
     this.undoWindow = undoWindow;
     this.scheduler = scheduler;
     this.wallMillis = wallMillis;
@@ -80,9 +84,10 @@ final class Purge {
 
   /** Slots are settled: stores that, and purges their tombstones soon. */
   void settled(BitSet slots, long upTo) {
-    if (store.isUnused(databases)) { return; // nothing is to be purged, and a settled slot would make the store look used
-}
-store.settle(slots, upTo);
+    if (store.isUnused(databases)) {
+      return; // nothing is to be purged, and a settled slot would make the store look used
+    }
+    store.settle(slots, upTo);
     boolean begins;
     synchronized (this) {
       waiting.or(slots);

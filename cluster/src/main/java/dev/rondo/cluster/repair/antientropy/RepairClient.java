@@ -1,7 +1,6 @@
 package dev.rondo.cluster.repair.antientropy;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.Timers;
@@ -120,7 +119,7 @@ final class RepairClient {
 
   /** Requests an entry with its contents, or the offer of a large one; null when there is none. */
   void entry(NodeId peer, Key key, Completion<@Nullable Entry> done) {
-    if (purpose == Purpose.OTHER_REGION ) {
+    if (purpose == Purpose.OTHER_REGION) {
       KnownValues.read(local, key, known -> entry(peer, key, known, done));
     } else {
       entry(peer, key, KnownValues.NONE, done);

@@ -33,7 +33,6 @@ public final class Gate {
         || request instanceof ForwardMessages.ForwardRenewal
         || request instanceof RelayMessages.Relay // its message meets the gate of its last node
         || request instanceof ClockMessages.Clock
-        
         || request instanceof RegionMessages.AskReport
         || request instanceof RegionMessages.CompareSlots // only a node that counts is asked
         || request instanceof FlushMessages.DrainForFlush

@@ -64,7 +64,8 @@ record AppliedWrite<T extends @Nullable Object>(
     return flushes() ? Level.Named.ALL : request.level();
   }
 
-  boolean isSloppy() { return !flushes() && request.mode() == WriteAdmission.Mode.SLOPPY;
+  boolean isSloppy() {
+    return !flushes() && request.mode() == WriteAdmission.Mode.SLOPPY;
   }
 
   boolean isPrompt() {

@@ -47,7 +47,7 @@ public final class Replication {
   final ReplicaClient client;
   final Hints hints;
   final SlotLeases leases;
-  
+
   final Consumer<WeakRewrite> rewrite;
   final LongAdder fallbackWrites = new LongAdder();
 
@@ -85,7 +85,7 @@ public final class Replication {
     this.iterations = iterations;
     this.client = client;
     this.hints = hints;
-    
+
     this.queues =
         new ReplicaQueues(state, requests, timers, iterations, client, settings.busyWrites());
     this.availability = availability;

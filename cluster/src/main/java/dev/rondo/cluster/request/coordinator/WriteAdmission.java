@@ -315,7 +315,10 @@ public final class WriteAdmission {
         || request.mode() == Mode.IMPORT) {
       return new Decision.Refuse(cutOff);
     }
-    return availability.allowsFallbacks(level) ? new Decision.Run(null) : new Decision.Refuse(ClusterException.unavailable("write=" + level + " needs the slot's lease"));
+    return availability.allowsFallbacks(level)
+        ? new Decision.Run(null)
+        : new Decision.Refuse(
+            ClusterException.unavailable("write=" + level + " needs the slot's lease"));
   }
 
   /** Whether a write could not run now, but may later. */

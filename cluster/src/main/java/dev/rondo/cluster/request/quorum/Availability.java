@@ -30,7 +30,8 @@ public final class Availability {
    * slot's replicas is live.
    */
   public static boolean servesAllKeys(ClusterState state) {
-    return state.isReady() && !state.isProvisional()
+    return state.isReady()
+        && !state.isProvisional()
         && !state.awaitsOtherRegions()
         && IntStream.range(0, Slots.COUNT)
             .mapToObj(state::replicas)

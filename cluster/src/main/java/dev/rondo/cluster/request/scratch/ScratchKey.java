@@ -50,10 +50,9 @@ final class ScratchKey {
   private final VectorClock changes;
   private final long endMillis;
   private final boolean isUndoable;
-  
-  
-/** Whether a deletion is a change even if the key was absent. */
-private boolean notesDeletion;
+
+  /** Whether a deletion is a change even if the key was absent. */
+  private boolean notesDeletion;
 
   /**
    * The subtotals that the changes may reset; null unless the key's increments add up between
@@ -78,16 +77,12 @@ private boolean notesDeletion;
    * @param isUndoable whether an undo of a flush may add to the key, unless it is replaced
    * @param sumsCounters whether the key's increments add up between regions
    */
-  ScratchKey(
-      StoreTransaction.Held held,
-      long nowMillis,
-      boolean isUndoable,
-      
-      boolean sumsCounters) {
+  ScratchKey(StoreTransaction.Held held, long nowMillis, boolean isUndoable, boolean sumsCounters) {
+
     this.subtotals = sumsCounters ? new LinkedHashSet<>() : null;
-    
+
     this.isUndoable = isUndoable;
-    
+
     Entry stored = held.entry();
     this.nowMillis = nowMillis;
     this.held = held;
@@ -295,7 +290,7 @@ private boolean notesDeletion;
    */
   private Change.Effect replacement(Change.Effect effect, @Nullable Entry before, Entry after) {
     boolean keepsExpiry =
-         expiry == null
+        expiry == null
             && (contents == null || Change.keepsExpiry(contents))
             && Change.keepsExpiry(effect);
     if (effect instanceof Change.Edit edit) {

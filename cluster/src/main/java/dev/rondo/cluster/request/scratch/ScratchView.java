@@ -302,9 +302,7 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
           new ScratchKey(
               source.read(key, needsElements),
               nowMillis,
-              
               versions.undoWindow().isOpen(key.database()),
-              
               versions.sumsCounters(key));
       keys.put(key, copy);
       if (retried != null) {

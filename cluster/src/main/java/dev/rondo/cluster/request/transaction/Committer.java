@@ -1,5 +1,4 @@
 package dev.rondo.cluster.request.transaction;
-import dev.rondo.cluster.request.quorum.ReplicaAvailability;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Lists;
@@ -13,6 +12,7 @@ import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.cluster.data.keyspace.UsedKey;
 import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.cluster.network.peer.ClusterState;
+import dev.rondo.cluster.request.quorum.ReplicaAvailability;
 import dev.rondo.cluster.request.scratch.ScratchView;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
@@ -60,7 +60,9 @@ final class Committer {
   private final PendingEffects effects;
   private final OpenCommits open;
 
-  Committer(ClusterState state, ReplicaAvailability availability,
+  Committer(
+      ClusterState state,
+      ReplicaAvailability availability,
       Replica local,
       Deadlines deadlines,
       Leaseholders leaseholders,
@@ -129,7 +131,7 @@ final class Committer {
     List<UsedKey> used = result.view().usedKeys();
     Level level = levelOf(result, used);
     CommitMode.Leases leases = leasesOf(result, used, level);
-    
+
     boolean fitsRecord = UsedKey.bytesOf(used) <= MAX_RECORD_BYTES;
     CommitMode.Spread spread = spreadOf(used);
     if (spread == CommitMode.Spread.ONE_KEY
@@ -138,10 +140,13 @@ final class Committer {
       spread = CommitMode.Spread.ONE_KEY_BEYOND_FENCE;
     }
     CommitMode mode = CommitMode.choose(result.spec().needs(state), spread, leases, fitsRecord);
-    if (mode == CommitMode.NON_ATOMIC && leases == CommitMode.Leases.MISSING && result.spec().kind() != KeyLocks.Kind.CLONE && !availability.allowsFallbacks(level)) {
-mode = CommitMode.NO_MAJORITY; // only the keys with a majority would change
-}
-Fence ofSingleKey = spread == CommitMode.Spread.ONE_KEY ? fence : Fence.NONE;
+    if (mode == CommitMode.NON_ATOMIC
+        && leases == CommitMode.Leases.MISSING
+        && result.spec().kind() != KeyLocks.Kind.CLONE
+        && !availability.allowsFallbacks(level)) {
+      mode = CommitMode.NO_MAJORITY; // only the keys with a majority would change
+    }
+    Fence ofSingleKey = spread == CommitMode.Spread.ONE_KEY ? fence : Fence.NONE;
 
     switch (mode) {
       case SINGLE_KEY ->

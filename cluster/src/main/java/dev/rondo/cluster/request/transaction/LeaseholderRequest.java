@@ -8,7 +8,6 @@ import dev.rondo.cluster.network.transport.FieldReader;
 import dev.rondo.cluster.network.transport.Kind;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.version.WriteIntent;
 import java.util.List;
 
@@ -227,10 +226,7 @@ sealed interface LeaseholderRequest {
                 new Write(
                     in.lockOwner,
                     LeaseholderCodec.withChanges(
-                        LeaseholderCodec.key(in),
-                        in.clock(),
-                        Entry.NO_EXPIRY,
-                        in),
+                        LeaseholderCodec.key(in), in.clock(), Entry.NO_EXPIRY, in),
                     in.flag()));
 
     public Write {

@@ -1,7 +1,6 @@
 package dev.rondo.cluster.request.transaction;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.Timers;
@@ -110,7 +109,9 @@ public final class Transactions implements OpenTransaction.Factory {
     this.resolver = new Resolver(state, local, timers, deadlines, leases, leaseholders, counts);
     this.attempts = new OpenAttempts(state, local, timers, leases, leaseholders);
     this.committer =
-        new Committer(state, availability,
+        new Committer(
+            state,
+            availability,
             local,
             deadlines,
             leaseholders,
@@ -303,8 +304,7 @@ public final class Transactions implements OpenTransaction.Factory {
   public void tick(long nowNanos) {
     attempts.tick(nowNanos);
     // a write that gets its key at the last moment still needs its fence and its replicas
-    long earlyNanos =
-        deadlines.timeoutNanos() * 3 / 4;
+    long earlyNanos = deadlines.timeoutNanos() * 3 / 4;
     holdings.tick(nowNanos, earlyNanos);
     intents.tick(nowNanos, earlyNanos, local.locks(state.region()));
     tables.tick(nowNanos);

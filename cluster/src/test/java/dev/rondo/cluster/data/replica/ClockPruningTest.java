@@ -58,7 +58,6 @@ class ClockPruningTest {
               new HybridClock(() -> Instant.ofEpochMilli(now[0])),
               Deletions.KEEP_TOMBSTONE,
               pruning,
-              
               _ -> false,
               new GenerationRules());
     }

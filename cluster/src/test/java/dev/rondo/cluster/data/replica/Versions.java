@@ -68,8 +68,7 @@ public final class Versions {
       long nowMillis) {
     HybridClock clock = new HybridClock(InstantSource.fixed(Instant.ofEpochMilli(nowMillis)));
     Versioning versioning =
-        new Versioning(
-            actor, clock, Deletions.KEEP_TOMBSTONE, pruning,  _ -> false, generations);
+        new Versioning(actor, clock, Deletions.KEEP_TOMBSTONE, pruning, _ -> false, generations);
     WritePermit permit =
         LeaseActors.isLease(actor)
             ? new Lease(HybridClock.ofMillis(termMillis))

@@ -2,7 +2,6 @@ package dev.rondo.cluster.membership.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.membership.gossip.Cluster.Peer;
 import dev.rondo.cluster.membership.gossip.MembershipView.Status;
 import dev.rondo.cluster.simulation.LinkQuality;
@@ -33,7 +32,7 @@ final class RegionGossipSimulationTest {
       for (int i = 0; i < Integer.parseInt(regions[region]); i++) {
         Peer added = cluster.add(cluster.peers.size() + 1L, List.of(Members.address(1)));
         added.dataCentre = "region" + region;
-        
+
         for (Peer other : cluster.peers) {
           if (!other.dataCentre.equals(added.dataCentre)) {
             cluster.network.setQuality(added.node, other.node, WAN);
@@ -64,7 +63,8 @@ final class RegionGossipSimulationTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"1+1", "3+1", "1+1+1", "3+3", "3+3+3", "8+8"})
-  void failuresAreDetectedAsSoonAsWithRandomPeers(String sizes) { assertThat(detectionMillis(sizes)).isLessThan(@@LIMIT + NOISE_MILLIS);
+  void failuresAreDetectedAsSoonAsWithRandomPeers(String sizes) {
+    assertThat(detectionMillis(sizes)).isLessThan(1000 + NOISE_MILLIS);
   }
 
   @ParameterizedTest

@@ -1,11 +1,6 @@
 package dev.rondo.cluster.network.netty;
 
-import static dev.rondo.cluster.network.netty.Packet.CHALLENGE;
-import static dev.rondo.cluster.network.netty.Packet.HELLO;
-import static dev.rondo.cluster.network.netty.Packet.PASSWORD;
-import static dev.rondo.cluster.network.netty.Packet.PROOF;
 import static dev.rondo.cluster.network.netty.Packet.REFUSED;
-import static dev.rondo.cluster.network.netty.Packet.WELCOME;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,12 +10,9 @@ import dev.rondo.cluster.network.netty.Handshake.Agreed;
 import dev.rondo.cluster.network.netty.Handshake.Answer;
 import dev.rondo.cluster.network.netty.Handshake.Refused;
 import dev.rondo.cluster.network.netty.Handshake.Step;
-import dev.rondo.cluster.network.netty.PeerAdmission.Demand;
 import dev.rondo.cluster.network.netty.Refusal.Reason;
 import dev.rondo.cluster.network.transport.ConnectionClass;
 import dev.rondo.cluster.network.transport.NodeAddress;
-import io.netty.util.NetUtil;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -221,9 +213,6 @@ final class HandshakeTest {
     kinds.add(requireNonNull(last).kind());
     return kinds;
   }
-
-  @ParameterizedTest
-  @CsvSource({
 
   private static Identity withSecrets(int id, String secrets) {
     return new Identity(

@@ -127,7 +127,6 @@ final class MessageCodecTest {
         new Golden(
             new RegionMessages.Import(new WriteMessages.Batch(1, 9, 1, new byte[] {7})),
             "015b01" + "10010901/07"),
-        
         new Golden(
             new RegionMessages.AskReport(1, List.of(new RegionMessages.Doubt(2, new NodeId(3)))),
             "015e01010203/"),

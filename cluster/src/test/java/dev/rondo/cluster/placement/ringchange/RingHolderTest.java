@@ -9,7 +9,6 @@ import dev.rondo.cluster.placement.ring.ClusterIdentity;
 import dev.rondo.cluster.placement.ring.Donors;
 import dev.rondo.cluster.placement.ring.Plan;
 import dev.rondo.cluster.placement.ring.Ring;
-import dev.rondo.cluster.placement.ring.RingCodec;
 import dev.rondo.cluster.placement.ring.RingNode;
 import dev.rondo.cluster.placement.ring.TokenAllocator;
 import dev.rondo.cluster.placement.ring.Topology;

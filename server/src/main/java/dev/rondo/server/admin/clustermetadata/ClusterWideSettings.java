@@ -1,7 +1,6 @@
 package dev.rondo.server.admin.clustermetadata;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.async.Scheduler;
 import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.placement.ring.Topology;
@@ -14,8 +13,6 @@ import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.MonitoringSettings;
 import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.Setting;
-import dev.rondo.server.config.StorageSettings;
-import dev.rondo.server.config.consistency.ConsistencyRule;
 import dev.rondo.server.metadata.Exchange;
 import dev.rondo.server.metadata.Item;
 import dev.rondo.server.metadata.Metadata;
@@ -41,7 +38,6 @@ public final class ClusterWideSettings implements ConfigSetListener {
   private static final int GOSSIP_MILLIS = 1_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterWideSettings.class);
-  
 
   private static final String EVENTS = MonitoringSettings.NOTIFY_KEYSPACE_EVENTS.name();
 
@@ -69,7 +65,6 @@ public final class ClusterWideSettings implements ConfigSetListener {
     this.exchange = exchange;
     this.users = users;
     config.onChange(ClusterSettings.KEEP_TOGETHER, this::keepTogether);
-    
   }
 
   /** Call this after the shared settings have started, so that CONFIG SET is applied after them. */
@@ -95,7 +90,6 @@ public final class ClusterWideSettings implements ConfigSetListener {
   /** To be called a few times a second. */
   public void tick() {
     followRing();
-    
   }
 
   @Override

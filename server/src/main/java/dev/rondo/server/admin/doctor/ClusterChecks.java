@@ -95,7 +95,8 @@ final class ClusterChecks {
       findings.accept(
           Check.FOREIGN_NODE.found(
               "Nodes of another cluster are refused: %s.".formatted(Words.list(layout.strangers())),
-              ClusterAdmission.REMEDY + ":", "rondo merge ID"));
+              ClusterAdmission.REMEDY + ":",
+              "rondo merge ID"));
     }
     for (Layout.Node node : layout.nodes()) {
       if (!node.canBeAsked() && layout.donors().contains(node.id())) {
@@ -190,7 +191,8 @@ final class ClusterChecks {
   }
 
   private void backups() {
-    String command = "rondo backup --keep 7"; nodesWhere(facts -> facts.backupMillis() == null)
+    String command = "rondo backup --keep 7";
+    nodesWhere(facts -> facts.backupMillis() == null)
         .ifPresent(nodes ->
             findings.accept(
                 Check.BACKUP_MISSING.found(

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param change of the ring; null for none
  * @param isUpgrading whether there is a ring, but its cluster version is that of an earlier release
  * @param isProvisional whether the cluster was bootstrapped without a majority of its seeds
- * @param strangers the addresses and clusters of the nodes of other clusters that are in contact with this one
+ * @param strangers the addresses and clusters of the nodes of other clusters that are in contact
+ *     with this one
  * @param donors the nodes that still have keys to hand over
  */
 public record Layout(

@@ -6,7 +6,6 @@ import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.redis.rdb.DumpFile;
 import dev.rondo.storage.files.DurableFiles;
 import dev.rondo.storage.files.Inventory;
-import dev.rondo.storage.store.Store;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,15 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The files of Redis in the data directory. A single node loads the dump file at its first start;
- * a first start that would ignore them, or the data of another node, is refused. The files are never
+ * The files of Redis in the data directory. A single node loads the dump file at its first start; a
+ * first start that would ignore them, or the data of another node, is refused. The files are never
  * changed.
  */
 public final class RedisFiles {
@@ -30,7 +26,6 @@ public final class RedisFiles {
   /** Exists while the store has nothing but keys of the dump file, so the load may start again. */
   private static final String LOADING = "LOADING";
 
-  
   private final Path directory;
   private final Path marker;
   private final Path dump;
@@ -39,13 +34,12 @@ public final class RedisFiles {
   /** Data of Redis in the working directory, which is Redis's default of {@code dir}. */
   private final @Nullable Path elsewhere;
 
-  
   private final boolean loads;
   private boolean hasLoaded;
 
   /** Decides whether to load; before the store is opened, because that creates its files. */
   public RedisFiles(Config config, Path workingDirectory) throws IOException {
-    
+
     directory = config.get(StorageSettings.DIR).toAbsolutePath();
     marker = directory.resolve(LOADING);
     dump = directory.resolve(config.get(StorageSettings.DBFILENAME));
@@ -59,7 +53,10 @@ public final class RedisFiles {
                 StorageSettings.APPENDFILENAME,
                 StorageSettings.DBFILENAME)
             .map(name -> workingDirectory.resolve(config.get(name)))
-            .filter(file -> config.get(StorageSettings.DIR).equals(StorageSettings.DIR.defaultValue()) && Files.exists(file)).findFirst()
+            .filter(file ->
+                config.get(StorageSettings.DIR).equals(StorageSettings.DIR.defaultValue())
+                    && Files.exists(file))
+            .findFirst()
             .orElse(null);
     boolean isCluster = ClusterSettings.isCluster(config);
     boolean canLoad = Files.isRegularFile(dump) && newerLog == null && !isCluster;
@@ -71,23 +68,32 @@ public final class RedisFiles {
     boolean isNew =
         Stream.of("db", Inventory.NAME).map(directory::resolve).noneMatch(Files::exists);
     loads = canLoad && (Files.exists(marker) || isNew);
-if (isNew) { refuseToIgnoreData(workingDirectory, config.get(StorageSettings.DIR)); }
+    if (isNew) {
+      refuseToIgnoreData(workingDirectory, config.get(StorageSettings.DIR));
+    }
     if (loads && !Files.exists(marker)) {
       DurableFiles.write(marker, new byte[0]);
     }
   }
 
   private void refuseToIgnoreData(Path workingDirectory, Path dir) throws IOException {
-Path usual = StorageSettings.DIR.defaultValue();
-// a node that was started with its default of dir, and now without, or the other way round
-Path other = dir.equals(usual) ? workingDirectory : directory.resolve(usual);
-if (Files.exists(other.resolve("NODE")) && Files.isDirectory(other.resolve("db"))) {
-throw new IOException("%s has the data of a node, but dir is %s, which has none. Set dir to %1$s, or to another directory to start empty".formatted(other, directory)); }
-Optional<String> ignored = loads ? Optional.empty() : explanation();
-if (ignored.isPresent()) {
-throw new IOException("this node would start empty beside the data of Redis: %s. First set dir to a directory without files of Redis".formatted(ignored.get())); } }
+    Path usual = StorageSettings.DIR.defaultValue();
+    // a node that was started with its default of dir, and now without, or the other way round
+    Path other = dir.equals(usual) ? workingDirectory : directory.resolve(usual);
+    if (Files.exists(other.resolve("NODE")) && Files.isDirectory(other.resolve("db"))) {
+      throw new IOException(
+          "%s has the data of a node, but dir is %s, which has none. Set dir to %1$s, or to another directory to start empty"
+              .formatted(other, directory));
+    }
+    Optional<String> ignored = loads ? Optional.empty() : explanation();
+    if (ignored.isPresent()) {
+      throw new IOException(
+          "this node would start empty beside the data of Redis: %s. First set dir to a directory without files of Redis"
+              .formatted(ignored.get()));
+    }
+  }
 
-private @Nullable Path newerThanDump(Path file, Path folder) throws IOException {
+  private @Nullable Path newerThanDump(Path file, Path folder) throws IOException {
     List<Path> logs = new ArrayList<>(List.of(file));
     if (Files.isDirectory(folder)) {
       try (Stream<Path> parts = Files.list(folder)) {
@@ -112,7 +118,7 @@ private @Nullable Path newerThanDump(Path file, Path folder) throws IOException 
   }
 
   /** Loads the dump file at a first start; before clients can connect. */
-public void load(Supplier<DumpLoader> loader) throws IOException {
+  public void load(Supplier<DumpLoader> loader) throws IOException {
     if (loads) {
       loader.get().load(DumpFile.open(dump));
       Files.delete(marker);
@@ -130,8 +136,7 @@ public void load(Supplier<DumpLoader> loader) throws IOException {
           newerLog + " is an append-only file, and no dump file is as new. " + importLive);
     } else if (Files.isRegularFile(dump)) {
       return Optional.of(
-          "a node of a cluster loads no dump file. To load it, run: rondo import "
-              + dump);
+          "a node of a cluster loads no dump file. To load it, run: rondo import " + dump);
     }
     return Optional.ofNullable(elsewhere)
         .map(file ->

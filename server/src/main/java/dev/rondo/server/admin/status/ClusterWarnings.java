@@ -5,14 +5,9 @@ import dev.rondo.cluster.async.Scheduler;
 import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.cluster.placement.ring.Plan;
 import dev.rondo.cluster.placement.ring.Topology;
-import dev.rondo.server.acl.User;
-import dev.rondo.server.acl.Users;
 import dev.rondo.server.command.cluster.ClusterReport;
-import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.FailoverSettings;
-import dev.rondo.server.config.NetworkSettings;
-import dev.rondo.server.config.TlsSettings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +33,7 @@ public final class ClusterWarnings {
   private static final int CHECKS_PER_HOUR = 3_600_000 / CHECK_MILLIS;
 
   private final Config config;
-  
+
   private final Supplier<List<String>> outdatedUsers;
   private final Supplier<ClusterReport> report;
   private final Supplier<@Nullable Topology> topologies;
@@ -49,14 +44,13 @@ public final class ClusterWarnings {
 
   public ClusterWarnings(
       Config config,
-      
       Supplier<List<String>> outdatedUsers,
       Supplier<ClusterReport> report,
       Supplier<@Nullable Topology> topologies,
       Scheduler scheduler) {
     this.topologies = topologies;
     this.config = config;
-    
+
     this.outdatedUsers = outdatedUsers;
     this.report = report;
     this.scheduler = scheduler;
@@ -70,8 +64,7 @@ public final class ClusterWarnings {
   private void check() {
     start();
     List<String> warnings =
-        Stream.of(
-                 outdatedCredentials(), missingReplacement(), handoffToOtherPort())
+        Stream.of(outdatedCredentials(), missingReplacement(), handoffToOtherPort())
             .flatMap(Optional::stream)
             .toList();
     checks.keySet().retainAll(warnings);

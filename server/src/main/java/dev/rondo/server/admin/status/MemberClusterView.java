@@ -1,5 +1,4 @@
 package dev.rondo.server.admin.status;
-import dev.rondo.cluster.placement.ringchange.ClusterAdmission;
 
 import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
@@ -12,6 +11,7 @@ import dev.rondo.cluster.placement.ring.Plan;
 import dev.rondo.cluster.placement.ring.Ring;
 import dev.rondo.cluster.placement.ring.RingNode;
 import dev.rondo.cluster.placement.ring.Topology;
+import dev.rondo.cluster.placement.ringchange.ClusterAdmission;
 import dev.rondo.cluster.placement.share.Delay;
 import dev.rondo.cluster.region.RegionLag;
 import dev.rondo.cluster.repair.antientropy.RepairStatus;

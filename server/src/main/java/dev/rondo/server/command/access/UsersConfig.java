@@ -1,10 +1,10 @@
 package dev.rondo.server.command.access;
-import dev.rondo.server.acl.User;
 
 import dev.rondo.server.acl.AccessLog;
 import dev.rondo.server.acl.CommandNames;
 import dev.rondo.server.acl.RuleException;
 import dev.rondo.server.acl.Sharing;
+import dev.rondo.server.acl.User;
 import dev.rondo.server.acl.UserFile;
 import dev.rondo.server.acl.Users;
 import dev.rondo.server.command.table.CommandTable;
@@ -26,9 +26,10 @@ public final class UsersConfig {
   /** Settings are Unicode text, but user names and rules have one character per byte. */
   private static final Charset BYTES = StandardCharsets.ISO_8859_1;
 
-  private static final String NEEDS_SECRET = "restart all nodes with the same cluster-secret before you restrict the user default";
+  private static final String NEEDS_SECRET =
+      "restart all nodes with the same cluster-secret before you restrict the user default";
 
-/** The other nodes, which have the same users. */
+  /** The other nodes, which have the same users. */
   public interface Others {
     /** Shares changes of users. */
     Sharing users();
@@ -54,20 +55,26 @@ public final class UsersConfig {
   }
 
   /**
- * Whether the user {@code default} needs a password, or lacks any right.
- *
- * @param storedRules those that the cluster has for it; null for none
- * @throws ConfigException when the users cannot be read
- */
-public static boolean restrictsDefault(Config config, @Nullable String storedRules) {
-UsersConfig trial = new UsersConfig(config, InstantSource.system());
-trial.read(CommandNames.ANY);
-if (!trial.users.protectsNothing() || storedRules == null) { return !trial.users.protectsNothing(); }
-try { trial.users.load(List.of(User.DEFAULT + " " + storedRules), CommandNames.ANY); } catch (RuleException unknownRule) { return true; // such a user may do nothing
-}
-return !trial.users.protectsNothing(); }
+   * Whether the user {@code default} needs a password, or lacks any right.
+   *
+   * @param storedRules those that the cluster has for it; null for none
+   * @throws ConfigException when the users cannot be read
+   */
+  public static boolean restrictsDefault(Config config, @Nullable String storedRules) {
+    UsersConfig trial = new UsersConfig(config, InstantSource.system());
+    trial.read(CommandNames.ANY);
+    if (!trial.users.protectsNothing() || storedRules == null) {
+      return !trial.users.protectsNothing();
+    }
+    try {
+      trial.users.load(List.of(User.DEFAULT + " " + storedRules), CommandNames.ANY);
+    } catch (RuleException unknownRule) {
+      return true; // such a user may do nothing
+    }
+    return !trial.users.protectsNothing();
+  }
 
-public Users users() {
+  public Users users() {
     return users;
   }
 
@@ -87,9 +94,15 @@ public Users users() {
    */
   public void start(CommandTable table, Sessions sessions, Others others) {
     read(table.namesForRules());
-if (file == null) { config.onRewrite(NetworkSettings.USER, () -> users.configLines().stream().map(UsersConfig::text).toList()); config.afterRewrite(this::rewritten); }
-others.restoreUsers();
-if (ClusterSettings.isBusOpen(config)) { keepDefaultOpen(); }
+    if (file == null) {
+      config.onRewrite(
+          NetworkSettings.USER, () -> users.configLines().stream().map(UsersConfig::text).toList());
+      config.afterRewrite(this::rewritten);
+    }
+    others.restoreUsers();
+    if (ClusterSettings.isBusOpen(config)) {
+      keepDefaultOpen();
+    }
     users.listener(new LostAccess(sessions, table));
     if (!ClusterSettings.isCluster(
         config)) { // otherwise it changes all nodes, once CONFIG SET has succeeded
@@ -98,12 +111,19 @@ if (ClusterSettings.isBusOpen(config)) { keepDefaultOpen(); }
   }
 
   /** A password would protect nothing, because the cluster bus admits every local program. */
-private void keepDefaultOpen() {
-users.keepDefaultOpen(NEEDS_SECRET);
-config.onChange(NetworkSettings.REQUIREPASS, password -> { if (!password.isEmpty()) { throw ConfigException.rejected(NetworkSettings.REQUIREPASS.name(), NEEDS_SECRET); } }); }
+  private void keepDefaultOpen() {
+    users.keepDefaultOpen(NEEDS_SECRET);
+    config.onChange(
+        NetworkSettings.REQUIREPASS,
+        password -> {
+          if (!password.isEmpty()) {
+            throw ConfigException.rejected(NetworkSettings.REQUIREPASS.name(), NEEDS_SECRET);
+          }
+        });
+  }
 
-/**
- * Reads the users from the config file or from the ACL file.
+  /**
+   * Reads the users from the config file or from the ACL file.
    *
    * @throws ConfigException when they cannot be read
    */

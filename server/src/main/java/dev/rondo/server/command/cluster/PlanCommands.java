@@ -26,8 +26,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The subcommands of CLUSTER that change the ring, Rondo's own: LEAVE, MERGE, REPLACE, WEIGH, CANCEL and
- * PLAN. A change continues after the answer.
+ * The subcommands of CLUSTER that change the ring, Rondo's own: LEAVE, MERGE, REPLACE, WEIGH,
+ * CANCEL and PLAN. A change continues after the answer.
  */
 final class PlanCommands {
   private final Supplier<RingChanges> changes;
@@ -50,8 +50,13 @@ final class PlanCommands {
       changing("cancel", 2, _ -> changes.get().cancel(), "Cancels a change of the ring."),
       changing(
           "leave", 3, call -> changes.get().leave(node(call, 2)), "Takes a node out of the ring."),
-      changing("merge", 3, call -> changes.get().merge(node(call, 2)), "Moves this cluster into another one."),
-changing("replace",
+      changing(
+          "merge",
+          3,
+          call -> changes.get().merge(node(call, 2)),
+          "Moves this cluster into another one."),
+      changing(
+          "replace",
           4,
           call -> changes.get().replace(node(call, 2), node(call, 3)),
           "Replaces a lost node with a new one."),
@@ -118,7 +123,7 @@ changing("replace",
     fields.put("bytes-taken", progress.bytesTaken());
     fields.put("rows-taken", progress.rowsTaken());
     fields.put("millis", progress.millis());
-fields.put("cluster", topology == null ? "" : topology.identity().founder().toString());
+    fields.put("cluster", topology == null ? "" : topology.identity().founder().toString());
     call.reply(out -> write(fields, out));
   }
 

@@ -26,9 +26,9 @@ public interface RingChanges {
   void reweigh(NodeId node, int weight);
 
   /** Begins to move this cluster into another one. */
-void merge(NodeId cluster);
+  void merge(NodeId cluster);
 
-/** Cancels the ring change in progress. */
+  /** Cancels the ring change in progress. */
   void cancel();
 
   /** The ring with the plan that changes it; null when this node knows none. */

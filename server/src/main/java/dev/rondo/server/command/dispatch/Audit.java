@@ -36,7 +36,8 @@ public final class Audit {
           "acl|deluser",
           "acl|load",
           "cluster|forget",
-          "cluster|leave", "cluster|merge",
+          "cluster|leave",
+          "cluster|merge",
           "cluster|replace",
           "cluster|weigh",
           "cluster|cancel");

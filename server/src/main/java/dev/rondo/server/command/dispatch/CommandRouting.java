@@ -1,13 +1,10 @@
 package dev.rondo.server.command.dispatch;
 
 import dev.rondo.cluster.data.keyspace.Consistency;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.session.Session;
-import dev.rondo.storage.key.Key;
 import java.util.BitSet;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Runs commands on the nodes that are responsible for them. */

@@ -242,17 +242,12 @@ public final class Dispatcher implements CommandContext {
       refuse(session, command.spec(), moved, target);
       return;
     }
-    
+
     Waiting waiting = command.spec().waiting();
     if (queue != null) {
       CheckedCommand checked =
           new CheckedCommand(
-              this,
-              command,
-              session.multi().transaction(),
-              session,
-              consistency,
-              target);
+              this, command, session.multi().transaction(), session, consistency, target);
       session.multi().transaction(null);
       routing.batching().queued(checked);
       queue.accept(checked);

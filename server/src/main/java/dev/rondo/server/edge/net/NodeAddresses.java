@@ -73,28 +73,46 @@ public record NodeAddresses(
     Setting<Integer> mapped =
         plainPort == 0 ? ClusterSettings.ANNOUNCE_TLS_PORT : ClusterSettings.ANNOUNCE_PORT;
     List<String> local = loopbackOfSeeds(config);
-return new NodeAddresses(local.isEmpty() ? ofBus(bound, announced) : BindAddress.parse(local), busPort, new NodeAddress(local.isEmpty() ? announced : local.getFirst(),
+    return new NodeAddresses(
+        local.isEmpty() ? ofBus(bound, announced) : BindAddress.parse(local),
+        busPort,
+        new NodeAddress(
+            local.isEmpty() ? announced : local.getFirst(),
             ClusterSettings.announced(config, ClusterSettings.ANNOUNCE_BUS_PORT, busPort)),
         new NodeAddress(
             forClients(config, announced), ClusterSettings.announced(config, mapped, port)));
   }
 
   /**
- * Where the bus of a cluster on one machine listens; empty if the seeds or the settings name any
- * other address. A node without seeds may be the seed of other machines, if it has a secret.
- */
-private static List<String> loopbackOfSeeds(Config config) {
-List<String> seeds = config.get(ClusterSettings.SEEDS).stream().map(NodeAddress::host).toList();
-boolean isLocal = config.get(NetworkSettings.BIND).equals(NetworkSettings.BIND.defaultValue())
-&& config.get(ClusterSettings.ANNOUNCE_IP).isEmpty()
-&& (seeds.isEmpty() ? ClusterSettings.isBusOpen(config) : seeds.stream().allMatch(NodeAddresses::isLoopback));
-return isLocal ? Stream.concat(Stream.of(LOOPBACK), seeds.stream().flatMap(seed -> resolve(seed).limit(1)).map(InetAddress::getHostAddress)).distinct().toList() : List.of(); }
+   * Where the bus of a cluster on one machine listens; empty if the seeds or the settings name any
+   * other address. A node without seeds may be the seed of other machines, if it has a secret.
+   */
+  private static List<String> loopbackOfSeeds(Config config) {
+    List<String> seeds = config.get(ClusterSettings.SEEDS).stream().map(NodeAddress::host).toList();
+    boolean isLocal =
+        config.get(NetworkSettings.BIND).equals(NetworkSettings.BIND.defaultValue())
+            && config.get(ClusterSettings.ANNOUNCE_IP).isEmpty()
+            && (seeds.isEmpty()
+                ? ClusterSettings.isBusOpen(config)
+                : seeds.stream().allMatch(NodeAddresses::isLoopback));
+    return isLocal
+        ? Stream.concat(
+                Stream.of(LOOPBACK),
+                seeds.stream()
+                    .flatMap(seed -> resolve(seed).limit(1))
+                    .map(InetAddress::getHostAddress))
+            .distinct()
+            .toList()
+        : List.of();
+  }
 
-/** Whether only programs on this machine reach the bus. */
-public boolean isBusOnLoopback() { return bindHosts.stream().map(BindAddress::host).allMatch(NodeAddresses::isLoopback); }
+  /** Whether only programs on this machine reach the bus. */
+  public boolean isBusOnLoopback() {
+    return bindHosts.stream().map(BindAddress::host).allMatch(NodeAddresses::isLoopback);
+  }
 
-/**
- * Chooses the addresses on which the bus listens: the first one, loopback, and the announced one.
+  /**
+   * Chooses the addresses on which the bus listens: the first one, loopback, and the announced one.
    * Any further address may be a public one, for clients only.
    */
   static List<BindAddress> ofBus(List<BindAddress> bound, String announced) {

@@ -1,6 +1,5 @@
 package dev.rondo.server.routing.peer;
 
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.network.transport.FieldReader;
 import dev.rondo.cluster.network.transport.FieldWriter;
@@ -28,7 +27,6 @@ import java.util.function.Supplier;
 public final class ForwardReplyCodec {
   private static final int TOUCHED = 0;
   private static final int DONE = 1;
-  
 
   private static final int MAX_ERROR_BYTES = 4096;
   private static final int MAX_KEY_BYTES = 512 << 20;
@@ -60,7 +58,8 @@ public final class ForwardReplyCodec {
   }
 
   /** Encodes the reply to a transaction that failed. */
-public static byte[] failed(CommandException error) { int status = ForwardedErrors.statusOf(error.outcome());
+  public static byte[] failed(CommandException error) {
+    int status = ForwardedErrors.statusOf(error.outcome());
     byte[] text = error.reply().getBytes(StandardCharsets.ISO_8859_1);
     int length = Math.min(text.length, MAX_ERROR_BYTES);
     return begin().u8(status).varint(length).raw(text, length).done();
@@ -74,7 +73,7 @@ public static byte[] failed(CommandException error) { int status = ForwardedErro
     return switch (status) {
       case TOUCHED -> new TransactionReply.Touched();
       case DONE -> new TransactionReply.Done(replies(in));
-      case  ForwardedErrors.NOT_APPLIED, ForwardedErrors.UNKNOWN ->
+      case ForwardedErrors.NOT_APPLIED, ForwardedErrors.UNKNOWN ->
           new TransactionReply.Failed(
               ForwardedErrors.failureOf(status, Bytes.text(in.bytes(MAX_ERROR_BYTES))));
       default -> throw new MalformedMessageException("unknown outcome");

@@ -261,7 +261,8 @@ public sealed interface ForwardRequest {
   }
 
   /**
-   * Consecutive commands of a client, to be run as one; answered with a {@link TransactionReply}. It may end after any of its members, and the reply then covers only those that ran.
+   * Consecutive commands of a client, to be run as one; answered with a {@link TransactionReply}.
+   * It may end after any of its members, and the reply then covers only those that ran.
    *
    * @param members each is one command, or the commands of a MULTI
    */

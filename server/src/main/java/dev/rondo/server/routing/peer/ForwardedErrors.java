@@ -1,12 +1,10 @@
 package dev.rondo.server.routing.peer;
 
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.network.transport.FieldWriter;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.storage.WriteOutcome;
 import java.util.Arrays;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,5 +53,8 @@ public final class ForwardedErrors {
     return outcome == WriteOutcome.NOT_APPLIED ? NOT_APPLIED : UNKNOWN;
   }
 
-  static CommandException failureOf(int status, String error) { return new CommandException(error, status == NOT_APPLIED ? WriteOutcome.NOT_APPLIED : WriteOutcome.UNKNOWN); }
+  static CommandException failureOf(int status, String error) {
+    return new CommandException(
+        error, status == NOT_APPLIED ? WriteOutcome.NOT_APPLIED : WriteOutcome.UNKNOWN);
+  }
 }

@@ -1,5 +1,4 @@
 package dev.rondo.server.tools.cli;
-import picocli.CommandLine.ParameterException;
 
 import dev.rondo.server.json.Json;
 import java.io.IOException;
@@ -13,6 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code rondo backup}: makes nodes write a backup while they run. */
@@ -44,10 +44,12 @@ final class BackupCommand implements Callable<Integer> {
   private String directory = "";
 
   @Option(names = "--all-nodes", description = "Backs up all nodes of the cluster, as by default.")
-private boolean allNodes;
+  private boolean allNodes;
 
-@Option(names = "--this-node", description = "Stores only this node's part, which lacks the keys of other nodes.")
-private boolean thisNode;
+  @Option(
+      names = "--this-node",
+      description = "Stores only this node's part, which lacks the keys of other nodes.")
+  private boolean thisNode;
 
   @Option(
       names = "--data-centre",
@@ -89,8 +91,11 @@ private boolean thisNode;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (thisNode && (allNodes || region != null)) { throw new ParameterException(spec.commandLine(), "--this-node excludes --all-nodes and --data-centre"); }
-List<String> options = new ArrayList<>();
+    if (thisNode && (allNodes || region != null)) {
+      throw new ParameterException(
+          spec.commandLine(), "--this-node excludes --all-nodes and --data-centre");
+    }
+    List<String> options = new ArrayList<>();
     if (!directory.isEmpty()) {
       options.addAll(List.of("DIRECTORY", directory));
     }

@@ -86,7 +86,8 @@ final class BackupRun {
       return ofAllNodes();
     }
     warnings.accept(
-        "this backs up one node. 'rondo backup list' shows a backup that lacks the parts of other" + " nodes as incomplete");
+        "this backs up one node. 'rondo backup list' shows a backup that lacks the parts of other"
+            + " nodes as incomplete");
     try (ClusterSnapshot part = connect(List.of(node.address()))) {
       List<Map<String, Object>> rows = rowsOf(part, part.writeIndependently(keep));
       boolean retentionFailed =
@@ -230,7 +231,9 @@ final class BackupRun {
   }
 
   private Optional<String> gap(List<BackupRing> rings, List<String> parts) {
-    return rings.isEmpty() ? Optional.of("no node has answered BACKUP RING; the user may lack that permission") : rings.stream().flatMap(ring -> ring.gap(parts, region).stream()).findFirst();
+    return rings.isEmpty()
+        ? Optional.of("no node has answered BACKUP RING; the user may lack that permission")
+        : rings.stream().flatMap(ring -> ring.gap(parts, region).stream()).findFirst();
   }
 
   private BackupSummary summaryOf(Map<Address, RedisValue> parts, @Nullable Long keys)

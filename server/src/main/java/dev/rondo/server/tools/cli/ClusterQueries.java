@@ -1,8 +1,6 @@
 package dev.rondo.server.tools.cli;
 
 import dev.rondo.server.redis.reply.RedisValue;
-import dev.rondo.server.redis.reply.ServerErrorException;
-import dev.rondo.storage.key.Slots;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

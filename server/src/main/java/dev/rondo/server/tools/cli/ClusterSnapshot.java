@@ -31,7 +31,8 @@ final class ClusterSnapshot implements AutoCloseable {
     /** Nothing was written, and another attempt may succeed. */
     MISSED,
     /** A node refuses backups or this user, or is writing another backup. */
-    REFUSED }
+    REFUSED
+  }
 
   /** Connections are opened in advance, because nodes wait only briefly for each step. */
   private record Participant(RedisConnection steps, RedisConnection writing) {
@@ -127,7 +128,7 @@ final class ClusterSnapshot implements AutoCloseable {
   }
 
   private Outcome outcomeOfPrepare() {
-    
+
     return failures.values().stream().anyMatch(ServerErrorException.class::isInstance)
         ? Outcome.REFUSED
         : Outcome.MISSED;

@@ -1,10 +1,10 @@
 package dev.rondo.server.tools.cli;
-import java.util.Objects;
 
 import dev.rondo.server.redis.reply.RedisValue;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,7 +48,8 @@ final class MergeCommand implements Callable<Integer> {
       if (!Objects.equals(queries.plan().get("cluster"), former)) {
         spec.commandLine()
             .getOut()
-            .println("this node has entered the other cluster; 'rondo doctor --wait' waits for the rest");
+            .println(
+                "this node has entered the other cluster; 'rondo doctor --wait' waits for the rest");
         return 0;
       }
       RondoCli.sleeperOf(spec).sleep(PAUSE);

@@ -67,8 +67,9 @@ final class NodeOptions {
   @Option(
       names = "--password",
       paramLabel = "PASSWORD",
-      description = "Password of the user. Default: RONDO_REQUIREPASS or RONDO_REQUIREPASS_FILE, or none")
-private @Nullable String password;
+      description =
+          "Password of the user. Default: RONDO_REQUIREPASS or RONDO_REQUIREPASS_FILE, or none")
+  private @Nullable String password;
 
   @Option(names = "--tls", description = "Connects with TLS.")
   private boolean tls;
@@ -208,7 +209,7 @@ private @Nullable String password;
                 verifiesHostname || authorities == null)
             : null;
     String secret = password == null ? ConfigSources.password(System.getenv()) : password;
-return new ServerAddress(host, port, user, secret, encryption, (int) timeout.toMillis());
+    return new ServerAddress(host, port, user, secret, encryption, (int) timeout.toMillis());
   }
 
   /** The exception for an unexpected reply. */

@@ -21,7 +21,8 @@ final class PrepareCommand implements Callable<Integer> {
 
   @Option(
       names = "--quick",
-      description = "Creates an untrained archive in about ten seconds, unless there is an archive.")
+      description =
+          "Creates an untrained archive in about ten seconds, unless there is an archive.")
   boolean quick;
 
   @Override

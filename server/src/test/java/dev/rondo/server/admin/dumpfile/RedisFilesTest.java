@@ -1,9 +1,9 @@
 package dev.rondo.server.admin.dumpfile;
-import static org.assertj.core.api.Assertions.fail;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import dev.rondo.server.config.ConfigSources;
 import dev.rondo.storage.files.Inventory;
@@ -23,35 +23,50 @@ class RedisFilesTest {
     return new RedisFiles(new ConfigSources(Map.of(), arguments).resolve(), working);
   }
 
-  private RedisFiles withoutDir() throws IOException { return new RedisFiles(ConfigSources.ofFlags().resolve(), working); }
+  private RedisFiles withoutDir() throws IOException {
+    return new RedisFiles(ConfigSources.ofFlags().resolve(), working);
+  }
 
-private static void makeNode(Path directory) throws IOException { Files.createDirectories(directory.resolve("db")); Files.createFile(directory.resolve("NODE")); }
+  private static void makeNode(Path directory) throws IOException {
+    Files.createDirectories(directory.resolve("db"));
+    Files.createFile(directory.resolve("NODE"));
+  }
 
-@Test void refusesToIgnoreFilesOfRedisInTheWorkingDirectory() throws IOException {
-assertThatCode(this::withoutDir).doesNotThrowAnyException();
+  @Test
+  void refusesToIgnoreFilesOfRedisInTheWorkingDirectory() throws IOException {
+    assertThatCode(this::withoutDir).doesNotThrowAnyException();
 
-Path dump = Files.createFile(working.resolve("dump.rdb"));
-assertThatThrownBy(this::withoutDir).hasMessageContaining("rondo import " + dump);
+    Path dump = Files.createFile(working.resolve("dump.rdb"));
+    assertThatThrownBy(this::withoutDir).hasMessageContaining("rondo import " + dump);
 
-Path logs = Files.createDirectory(working.resolve("appendonlydir"));
-assertThatThrownBy(this::withoutDir).hasMessageContainingAll(logs.toString(), "redis://");
-assertThatCode(() -> in(working.resolve("chosen"))).doesNotThrowAnyException(); }
+    Path logs = Files.createDirectory(working.resolve("appendonlydir"));
+    assertThatThrownBy(this::withoutDir).hasMessageContainingAll(logs.toString(), "redis://");
+    assertThatCode(() -> in(working.resolve("chosen"))).doesNotThrowAnyException();
+  }
 
-@Test void refusesToIgnoreANodeInTheWorkingDirectory() throws IOException {
-makeNode(working);
+  @Test
+  void refusesToIgnoreANodeInTheWorkingDirectory() throws IOException {
+    makeNode(working);
 
-assertThatThrownBy(this::withoutDir).hasMessageContaining("Set dir to " + working + ","); }
+    assertThatThrownBy(this::withoutDir).hasMessageContaining("Set dir to " + working + ",");
+  }
 
-@Test void refusesToIgnoreANodeInTheDefaultDirectoryBelowItsOwn() throws IOException {
-makeNode(working.resolve("data"));
+  @Test
+  void refusesToIgnoreANodeInTheDefaultDirectoryBelowItsOwn() throws IOException {
+    makeNode(working.resolve("data"));
 
-assertThatThrownBy(() -> in(working)).hasMessageContaining("Set dir to " + working.resolve("data"));
-assertThat(working.toFile().list()).containsExactly("data"); }
+    assertThatThrownBy(() -> in(working))
+        .hasMessageContaining("Set dir to " + working.resolve("data"));
+    assertThat(working.toFile().list()).containsExactly("data");
+  }
 
-@Test void doesNotReplaceALostTableByAnOldDump() throws IOException {
-Files.createFile(working.resolve("dump.rdb")); Files.createDirectory(working.resolve(Inventory.NAME));
+  @Test
+  void doesNotReplaceALostTableByAnOldDump() throws IOException {
+    Files.createFile(working.resolve("dump.rdb"));
+    Files.createDirectory(working.resolve(Inventory.NAME));
 
-in(working).load(() -> fail("the dump is loaded"));
+    in(working).load(() -> fail("the dump is loaded"));
 
-assertThat(working.resolve("LOADING")).doesNotExist(); }
+    assertThat(working.resolve("LOADING")).doesNotExist();
+  }
 }

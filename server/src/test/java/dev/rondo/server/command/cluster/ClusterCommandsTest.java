@@ -1,5 +1,4 @@
 package dev.rondo.server.command.cluster;
-import dev.rondo.cluster.placement.ringchange.PlanRefusedException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +14,7 @@ import dev.rondo.cluster.placement.ring.RingNode;
 import dev.rondo.cluster.placement.ring.TokenAllocator;
 import dev.rondo.cluster.placement.ring.Topology;
 import dev.rondo.cluster.placement.ringchange.ForgetResult;
+import dev.rondo.cluster.placement.ringchange.PlanRefusedException;
 import dev.rondo.cluster.repair.antientropy.RepairStatus;
 import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.resp.RespVersion;
@@ -180,7 +180,10 @@ final class ClusterCommandsTest {
 
   /** Node 1 of a cluster, where 2 answers and 3 is gone. */
   private final class TestChanges implements RingChanges {
-@Override public void merge(NodeId cluster) { throw new PlanRefusedException("no node of cluster " + cluster + " is in contact"); }
+    @Override
+    public void merge(NodeId cluster) {
+      throw new PlanRefusedException("no node of cluster " + cluster + " is in contact");
+    }
 
     @Override
     public ForgetResult forget(NodeId id) {

@@ -201,11 +201,9 @@ final class ForwardCodecTest {
         .isEqualTo("0101" + "02" + "0504" + "2b4f4b0d0a" + "3a310d0a");
     CommandException refusal = new CommandException("ERR x");
     CommandException unknown = new CommandException("ERR x", WriteOutcome.UNKNOWN);
-    
-    assertThat(hex(ForwardReplyCodec.failed(refusal)))
-        .isEqualTo("0103" + "05" + "4552522078");
-    assertThat(hex(ForwardReplyCodec.failed(unknown)))
-        .isEqualTo("0104" + "05" + "4552522078");
+
+    assertThat(hex(ForwardReplyCodec.failed(refusal))).isEqualTo("0103" + "05" + "4552522078");
+    assertThat(hex(ForwardReplyCodec.failed(unknown))).isEqualTo("0104" + "05" + "4552522078");
     assertThat(hex(ForwardedErrors.encode(Bytes.of("-E\r\n"), WriteOutcome.NOT_APPLIED)))
         .isEqualTo("03" + "2d450d0a");
     assertThat(hex(ForwardedErrors.encode(Bytes.of("-E\r\n"), WriteOutcome.UNKNOWN)))

@@ -227,8 +227,10 @@ class ClusterViewsTest {
   /** A cluster in which the one live node stands for some of the three replicas of each key. */
   private void answerBackups(int liveReplicas) {
     List<String> replicas = List.of("b", liveReplicas > 1 ? "b" : "c", "d");
-Map<String, String> centres = Map.of("b", "", "c", "", "d", "");
-answers.put("BACKUP RING", bulk(Json.of(new BackupRing("b", 0, List.of(replicas), centres, List.of(), true))));
+    Map<String, String> centres = Map.of("b", "", "c", "", "d", "");
+    answers.put(
+        "BACKUP RING",
+        bulk(Json.of(new BackupRing("b", 0, List.of(replicas), centres, List.of(), true))));
     answers.put("INFO cluster", bulk("# Cluster\r\ncluster_enabled:1\r\n"));
     for (String step : List.of("PREPARE", "STEP HOLD", "STEP CUT", "COMMIT", "COMMIT KEEP 2")) {
       answers.put("BACKUP " + step, "+OK\r\n");
@@ -253,10 +255,16 @@ answers.put("BACKUP RING", bulk(Json.of(new BackupRing("b", 0, List.of(replicas)
   }
 
   @Test
-  void aBackupCoversTheClusterUnasked() { answerBackups(1);
-assertThat(run("backup")).isEqualTo(1); assertThat(out.toString()).endsWith("is NOT complete\n"); }
+  void aBackupCoversTheClusterUnasked() {
+    answerBackups(1);
+    assertThat(run("backup")).isEqualTo(1);
+    assertThat(out.toString()).endsWith("is NOT complete\n");
+  }
 
-@Test void thePartOfOneMemberIsNotReportedAsABackupOfTheCluster() { answerBackups(2); assertThat(run("backup", "--this-node")).isZero();
+  @Test
+  void thePartOfOneMemberIsNotReportedAsABackupOfTheCluster() {
+    answerBackups(2);
+    assertThat(run("backup", "--this-node")).isZero();
     assertThat(out.toString()).endsWith("is complete for this node only\n");
     assertThat(err.toString()).contains("as incomplete");
 
@@ -275,16 +283,21 @@ assertThat(run("backup")).isEqualTo(1); assertThat(out.toString()).endsWith("is 
   }
 
   @Test
-  void aUserWhoMayNotTakeASnapshotGetsNoBackup() { answerBackups(2);
-answers.put("BACKUP PREPARE", "-NOPERM User job has no permissions to run the 'backup|prepare' command\r\n");
-assertThat(run("backup", "--keep=2")).isEqualTo(1);
-assertThat(out.toString()).contains("NOPERM").endsWith("is NOT complete\n");
-assertThat(requests).noneMatch(request -> request.matches(".*(WRITE|KEEP).*")); }
+  void aUserWhoMayNotTakeASnapshotGetsNoBackup() {
+    answerBackups(2);
+    answers.put(
+        "BACKUP PREPARE",
+        "-NOPERM User job has no permissions to run the 'backup|prepare' command\r\n");
+    assertThat(run("backup", "--keep=2")).isEqualTo(1);
+    assertThat(out.toString()).contains("NOPERM").endsWith("is NOT complete\n");
+    assertThat(requests).noneMatch(request -> request.matches(".*(WRITE|KEEP).*"));
+  }
 
   @Test
   void aKeyIsComparedOnItsReplicas() {
     answers.put("INFO cluster", bulk("# Cluster\r\ncluster_enabled:1\r\n"));
-    answers.put("CLUSTER RANGES",
+    answers.put(
+        "CLUSTER RANGES",
         "*1\r\n"
             + shard(
                     "*2\r\n:0\r\n:16383\r\n",
