@@ -110,7 +110,7 @@ public final class History {
    */
   public record Samples(List<Sample> samples, @Nullable List<Sample> summaries) {}
 
-  /** The {@link Sample#errorCodes} for the counts of errors by their first word. */
+  /** The {@link Sample#errorCodes} for the counts of errors by their code. */
   public static @Nullable Map<String, Long> mostFrequent(Map<String, Long> counts) {
     Map<String, Long> kept = new TreeMap<>();
     counts.entrySet().stream()

@@ -47,9 +47,9 @@ final class CommandCollector implements MultiCollector {
             CommandStats::rejectedCalls),
         counter(
             "rondo_errors",
-            "Error replies by their first word.",
+            "Error replies by their code.",
             "error",
-            errors.stats(),
+            errors.byCode(),
             Long::doubleValue));
   }
 

@@ -96,7 +96,7 @@ public final class LoadHistory {
     return new Totals(
         metrics.commands().latency(name -> !MAINTENANCE.matcher(name).matches()),
         metrics.server().stats().errorReplies(),
-        metrics.errors().stats(),
+        metrics.errors().byCode(),
         statistics.cacheHits() + statistics.cacheMisses(),
         store.diskReads(),
         statistics.diskBytes());

@@ -69,6 +69,21 @@ class StatisticsTest {
   }
 
   @Test
+  void wordsOfScriptsAreNoCodesAndDisplaceNone() {
+    ErrorStatistics statistics = new ErrorStatistics();
+    for (int i = 0; i < ErrorStatistics.MAX_PREFIXES; i++) {
+      statistics.count("SESSION" + i + " is locked");
+    }
+    statistics.count("TIMEOUT no answer");
+    statistics.count("WRONGTYPE not a hash");
+
+    assertThat(statistics.byCode())
+        .containsExactly(entry("OTHER", 128L), entry("TIMEOUT", 1L), entry("WRONGTYPE", 1L));
+    statistics.reset();
+    assertThat(statistics.byCode()).isEmpty();
+  }
+
+  @Test
   void averagesTheRateOverSixteenSamples() {
     RateSampler sampler = new RateSampler(0);
 
