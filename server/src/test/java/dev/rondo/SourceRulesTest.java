@@ -35,6 +35,25 @@ final class SourceRulesTest {
     assertNowhere(_ -> true, "\\b(" + String.join("|", marks) + ")\\b", marks);
   }
 
+  /** A key is logged as a {@code Key}, which prints its digest, and never from its bytes. */
+  @Test
+  void logCallsPrintNoBytesOfClients() throws IOException {
+    Pattern call = Pattern.compile("\\bLOG\\.(\"[^\"\n]*+\"|[^;\"]++)*+");
+    Pattern bytes =
+        Pattern.compile(
+            "[kK]ey(\\(\\))?\\.bytes\\(|new String\\(|Bytes\\.text|KeyText\\.|formatHex\\("
+                + "|\\.arguments?\\(|call\\.text\\(");
+    List<String> calls = new ArrayList<>();
+    for (Path file : javaFiles()) {
+      if (ROOT.relativize(file).getName(2).endsWith("main")) {
+        call.matcher(Files.readString(file))
+            .results()
+            .forEach(found -> calls.add(file.getFileName() + ": " + found.group()));
+      }
+    }
+    assertThat(calls).isNotEmpty().filteredOn(bytes.asPredicate()).isEmpty();
+  }
+
   /** The pattern is slow, so it searches only the files that contain one of the words. */
   private static void assertNowhere(Predicate<Path> isChecked, String regex, List<String> words)
       throws IOException {

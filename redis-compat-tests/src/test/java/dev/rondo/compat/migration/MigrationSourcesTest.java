@@ -108,7 +108,12 @@ class MigrationSourcesTest {
 
       assertThat(failureOf("import", source, "--once")).contains("database 2", "NOPERM");
       assertThat(keys()).isEmpty();
-      assertThat(failureOf("import", source + "/3", "--once")).contains("3/secret", "NOPERM");
+      assertThat(failureOf("import", source + "/3", "--once"))
+          .contains("3/sha256:2bb80d537b1da3e3", "NOPERM")
+          .doesNotContain("secret");
+      reset();
+      assertThat(failureOf("import", source + "/3", "--once", "--whole-keys"))
+          .contains("The key is secret", "NOPERM");
       reset();
       succeeds("import", source + "/3", "--once", "--match", "shop:*");
       assertThat(keys()).containsExactly("3/shop:1");

@@ -328,7 +328,8 @@ class MigrationTest {
               "redis://127.0.0.1:" + redis.port(),
               "--port",
               port(rondo),
-              "--once");
+              "--once",
+              "--whole-keys");
 
       assertThat(result.exitCode()).as(result.output()).isEqualTo(1);
       assertThat(result.output()).contains("1 keys were not copied:").contains("  0/large: ");
@@ -347,7 +348,8 @@ class MigrationTest {
       run(here, "HSET expiring f v g w", "HEXPIRE expiring 1000 FIELDS 1 f");
 
       Program.Result result =
-          RondoProcess.command(LIMIT, "export", url(redis), "--port", port(rondo), "--once");
+          RondoProcess.command(
+              LIMIT, "export", url(redis), "--port", port(rondo), "--once", "--whole-keys");
 
       assertThat(result.exitCode()).as(result.output()).isEqualTo(1);
       assertThat(result.output()).contains("0/expiring: the target does not support the expiry");

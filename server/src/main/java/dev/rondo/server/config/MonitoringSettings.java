@@ -32,7 +32,7 @@ public final class MonitoringSettings {
           "hide-user-data-from-log",
           yesNo(),
           false,
-          "Whether the log and the slow log show digests instead of keys, and no values.");
+          "Whether the slow log shows digests instead of keys, and no values.");
 
   public static final Setting<String> AUDIT_LOG_DIR =
       fixed(

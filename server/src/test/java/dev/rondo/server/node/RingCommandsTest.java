@@ -68,7 +68,7 @@ class RingCommandsTest {
     await()
         .untilAsserted(() -> {
           first.send(Stream.generate(() -> "STRLEN hot").limit(500));
-          assertThat(output("hotspots", "--count", "1"))
+          assertThat(output("hotspots", "--count", "1", "--whole-keys"))
               .contains(nodes.stream().map(LocalNode::address).toList())
               .containsPattern("busiest slots\n.*\n6093 ")
               .containsPattern("hottest keys\n.*\nhot ")

@@ -75,7 +75,7 @@ final class CentresSimulationTest {
    * while writes of both centres are on their way.
    */
   private static boolean isOfString(Operation operation) {
-    return !operation.command.key().toString().contains("set");
+    return !SimCommand.text(operation.command.key().bytes()).contains("set");
   }
 
   private static Duration took(Operation operation) {

@@ -202,7 +202,7 @@ final class MovementSimulationTest {
           won += operation.reply().equals("OK") ? 1 : 0;
         }
       }
-      if (key.toString().startsWith("0/lock")) {
+      if (SimCommand.text(key.bytes()).startsWith("lock")) {
         assertThat(won).as("winners of %s", key).isEqualTo(1);
       } else if (done > 0) {
         Entry copy = cluster.copies(key).getFirst();

@@ -277,7 +277,7 @@ final class NodeSimulationTest {
           won += operation.reply().equals("OK") ? 1 : 0;
         }
       }
-      if (key.toString().startsWith("0/lock")) {
+      if (SimCommand.text(key.bytes()).startsWith("lock")) {
         assertThat(won).as("winners of %s", key).isEqualTo(1);
       } else {
         Entry copy = cluster.copies(key).getFirst();

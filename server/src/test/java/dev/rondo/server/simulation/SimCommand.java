@@ -171,6 +171,6 @@ record SimCommand(long id, Kind kind, Key key, String value, Level level, String
 
   @Override
   public String toString() {
-    return "#" + id + " " + kind + " " + key + " " + value;
+    return "#" + id + " " + kind + " " + key.database() + "/" + text(key.bytes()) + " " + value;
   }
 }

@@ -1,7 +1,6 @@
 package dev.rondo.storage.key;
 
 import dev.rondo.storage.bytes.Murmur3;
-import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
@@ -25,9 +24,6 @@ public final class Key {
       AtomicLongFieldUpdater.newUpdater(Key.class, "seededHash");
 
   private static final int DIGEST_BYTES = 8;
-
-  /** Static, because the process has one log, which any exception may reach. */
-  private static volatile boolean showsDigests;
 
   private final int database;
   private final byte[] bytes;
@@ -137,11 +133,6 @@ public final class Key {
     return hash * 31 + database;
   }
 
-  /** Chooses whether {@link #toString} hides the bytes of all keys behind their digests. */
-  public static void showDigests(boolean isOn) {
-    showsDigests = isOn;
-  }
-
   /** Identifies a key without revealing it: the beginning of its SHA-256. */
   public static String digest(byte[] bytes) {
     try {
@@ -153,10 +144,12 @@ public final class Key {
     }
   }
 
+  /**
+   * The database and the {@link #digest}. A key often contains a session id, and this text may
+   * reach any log or report, so it never has the key's bytes.
+   */
   @Override
   public String toString() {
-    return database
-        + "/"
-        + (showsDigests ? digest(bytes) : new String(bytes, StandardCharsets.UTF_8));
+    return database + "/" + digest(bytes);
   }
 }

@@ -8,7 +8,6 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -74,7 +73,7 @@ public final class UnreadableRows {
 
   /** A row is stored at a wrong position, where it cannot be found by its key; it is ignored. */
   void foundMisplaced(byte[] rowKey) {
-    LOG.warn("a row without a valid key is skipped: {}", HexFormat.of().formatHex(rowKey));
+    LOG.warn("a row without a valid key is skipped: {}", Key.digest(rowKey));
   }
 
   /**

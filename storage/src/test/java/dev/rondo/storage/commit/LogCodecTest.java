@@ -1,6 +1,7 @@
 package dev.rondo.storage.commit;
 
 import static dev.rondo.storage.engine.TestStore.key;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -60,6 +61,10 @@ class LogCodecTest {
     return HexFormat.of().formatHex(contents) + " " + read(contents);
   }
 
+  private static String name(Key key) {
+    return key.database() + "/" + new String(key.bytes(), UTF_8);
+  }
+
   private static List<String> read(byte[] contents) {
     List<String> read = new ArrayList<>();
     LogCodec.decode(
@@ -67,29 +72,29 @@ class LogCodecTest {
         new LogCodec.Receiver() {
           @Override
           public void put(Key key, Entry entry) {
-            read.add("put " + key + " " + TestStore.text(entry) + " " + entry.version());
+            read.add("put " + name(key) + " " + TestStore.text(entry) + " " + entry.version());
           }
 
           @Override
           public void row(Key key, ByteCursor value) {
             StoredRow row = EntryCodec.decodeVersion(value);
             String place = row.isIndexed() ? " at " + row.indexedExpiryMillis() : "";
-            read.add("row " + key + " " + row.entry().version() + place);
+            read.add("row " + name(key) + " " + row.entry().version() + place);
           }
 
           @Override
           public void newBody(Key key, Body body) {
-            read.add("body " + key + " " + body.id() + " " + body.recordBytes());
+            read.add("body " + name(key) + " " + body.id() + " " + body.recordBytes());
           }
 
           @Override
           public void change(Key key, EntryDelta delta) {
-            read.add("change " + key + " " + delta.seen() + " " + delta.expireAtMillis());
+            read.add("change " + name(key) + " " + delta.seen() + " " + delta.expireAtMillis());
           }
 
           @Override
           public void patch(Key key, EntryDelta delta, UnloadedElements after) {
-            read.add("patch " + key + " " + delta.changed().size() + " " + after);
+            read.add("patch " + name(key) + " " + delta.changed().size() + " " + after);
           }
 
           @Override
@@ -104,7 +109,7 @@ class LogCodecTest {
           public void attach(Key key, ByteCursor row) {
             read.add(
                 "attach "
-                    + key
+                    + name(key)
                     + " "
                     + EntryCodec.decodeVersion(row).entry().elements().collection());
           }
@@ -113,12 +118,16 @@ class LogCodecTest {
           public void move(TreeMove move) {
             read.add(
                 "move %d %s %s %d"
-                    .formatted(move.number(), move.source(), move.target(), move.createdMillis()));
+                    .formatted(
+                        move.number(),
+                        name(move.source()),
+                        name(move.target()),
+                        move.createdMillis()));
           }
 
           @Override
           public void remove(Key key) {
-            read.add("remove " + key);
+            read.add("remove " + name(key));
           }
 
           @Override
@@ -137,7 +146,7 @@ class LogCodecTest {
                 operation instanceof BatchOperation.MapDatabases mapped
                     ? "databases " + mapped.map().databases()
                     : operation instanceof BatchOperation.AddHint hint
-                        ? "hint " + hint.target() + " " + hint.sequence() + " " + hint.key()
+                        ? "hint " + hint.target() + " " + hint.sequence() + " " + name(hint.key())
                         : operation.toString());
           }
         });

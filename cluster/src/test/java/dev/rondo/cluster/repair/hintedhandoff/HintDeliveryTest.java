@@ -1,6 +1,7 @@
 package dev.rondo.cluster.repair.hintedhandoff;
 
 import static dev.rondo.storage.Patience.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
@@ -67,7 +68,7 @@ class HintDeliveryTest {
       Key key = ((WriteMessages.Write) each.message()).key();
       boolean bad = key.equals(TestPeers.key("bad"));
       if (!bad) {
-        arrived.add(key.toString());
+        arrived.add(key.database() + "/" + new String(key.bytes(), UTF_8));
       }
       peers.answerWrite(each, bad ? refusal : Status.OK);
     }

@@ -81,7 +81,10 @@ public sealed interface RedisValue {
 
   private <T> T as(Class<T> kind) throws IOException {
     if (orThrow().getClass() != kind) {
-      throw new IOException("unexpected answer: " + this);
+      // not the contents, which may be keys or values
+      throw new IOException(
+          "unexpected answer: %s instead of %s"
+              .formatted(getClass().getSimpleName(), kind.getSimpleName()));
     }
     return kind.cast(this);
   }

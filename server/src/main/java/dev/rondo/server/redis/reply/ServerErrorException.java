@@ -1,7 +1,9 @@
 package dev.rondo.server.redis.reply;
 
+import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** A server answered with an error. */
 public final class ServerErrorException extends IOException {
@@ -22,29 +24,41 @@ public final class ServerErrorException extends IOException {
           "WRONGPASS");
 
   private final String error;
+  private final transient @Nullable Key key;
 
   /**
    * @param error its text, which begins with a code word
    */
   public ServerErrorException(String error) {
-    super(error);
-    this.error = error;
+    this(error, error, null);
   }
 
   /** With the server's name in the message. */
   public ServerErrorException(String error, ServerAddress server) {
-    super(server + ": " + error);
-    this.error = error;
+    this(error, server + ": " + error, null);
   }
 
-  private ServerErrorException(String error, String message) {
+  private ServerErrorException(String error, String message, @Nullable Key key) {
     super(message);
     this.error = error;
+    this.key = key;
   }
 
   /** A state of a server that no retry changes. */
   public static ServerErrorException permanent(String message) {
-    return new ServerErrorException("ERR", message);
+    return new ServerErrorException("ERR", message, null);
+  }
+
+  /** A server permanently refuses to return a key. The message has only the key's digest. */
+  public static ServerErrorException unreadable(
+      Key key, ServerAddress server, @Nullable String why) {
+    return new ServerErrorException(
+        "ERR", "key %s of %s cannot be read: %s".formatted(key, server, why), key);
+  }
+
+  /** The key that is {@link #unreadable}; null for other errors. */
+  public @Nullable Key key() {
+    return key;
   }
 
   /** The first word of the error. */

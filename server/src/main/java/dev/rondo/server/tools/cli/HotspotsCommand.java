@@ -46,6 +46,8 @@ final class HotspotsCommand implements Callable<Integer> {
       description = "Number of entries in each list, up to 128. Default: ${DEFAULT-VALUE}")
   private int count;
 
+  @Mixin private KeyNames keyNames = new KeyNames();
+
   @Option(names = "--json", description = "Prints the result as one line of JSON.")
   private boolean json;
 
@@ -97,7 +99,7 @@ final class HotspotsCommand implements Callable<Integer> {
     addAll(load, "big-keys", address, bigKeys);
   }
 
-  private static void addAll(
+  private void addAll(
       Map<String, RedisValue> load,
       String part,
       NodeOptions.Address address,
@@ -106,6 +108,9 @@ final class HotspotsCommand implements Callable<Integer> {
     for (RedisValue each : ClusterQueries.field(load, part).items()) {
       Map<String, Object> row = at(address);
       row.putAll(ClusterQueries.plain(each));
+      if (each.fields().get("key") instanceof RedisValue.Text key) {
+        row.put("key", keyNames.of(key.bytes()));
+      }
       into.add(row);
     }
   }

@@ -1,15 +1,21 @@
 package dev.rondo.server.tools.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import dev.rondo.cluster.data.keyspace.RefusedException;
 import dev.rondo.server.edge.net.EventLoopNames;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /** Writes the records of the server log, and lets no event loop wait for that. */
@@ -61,10 +67,36 @@ final class LogAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
   @Override
   protected void append(ILoggingEvent event) {
     if (EventLoopNames.includes(event.getThreadName())) {
-      output.writeLater(encoder.encode(event));
+      output.writeLater(lineOf(event));
     } else {
-      output.write(encoder.encode(event));
+      output.write(lineOf(event));
     }
+  }
+
+  /**
+   * Encodes a record. Error replies and number parsers quote a client's arguments, which may be
+   * keys, so their messages are removed wherever they appear, including those of their wrappers.
+   */
+  private byte[] lineOf(ILoggingEvent event) {
+    byte[] line = encoder.encode(event);
+    return event.getThrowableProxy() instanceof ThrowableProxy thrown
+        ? redacted(new String(line, UTF_8), thrown).getBytes(UTF_8)
+        : line;
+  }
+
+  private static String redacted(String line, @Nullable IThrowableProxy proxy) {
+    if (!(proxy instanceof ThrowableProxy thrown)) {
+      return line;
+    }
+    String text = line;
+    if (thrown.getThrowable() instanceof RefusedException
+        || thrown.getThrowable() instanceof NumberFormatException) {
+      text = text.replace(thrown.getThrowable().toString(), thrown.getClassName() + ": (redacted)");
+    }
+    for (IThrowableProxy suppressed : thrown.getSuppressed()) {
+      text = redacted(text, suppressed);
+    }
+    return redacted(text, thrown.getCause());
   }
 
   private static Thread writerThread(Runnable task) {

@@ -4,23 +4,20 @@ import ch.qos.logback.classic.Level;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.MonitoringSettings;
 import dev.rondo.server.config.MonitoringSettings.LogLevel;
-import dev.rondo.storage.key.Key;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes the log follow the settings {@code loglevel} and {@code hide-user-data-from-log}. */
+/** Makes the log follow the setting {@code loglevel}. */
 final class LogLevels {
   /** The parent of all Rondo loggers; libraries keep the levels of {@link LogFormat}. */
   private static final String OURS = "dev.rondo";
 
   private LogLevels() {}
 
-  /** Applies them now and whenever they change. */
+  /** Applies it now and whenever it changes. */
   static void follow(Config config) {
     apply(config.get(MonitoringSettings.LOGLEVEL));
     config.onChange(MonitoringSettings.LOGLEVEL, LogLevels::apply);
-    Key.showDigests(config.get(MonitoringSettings.HIDE_USER_DATA_FROM_LOG));
-    config.onChange(MonitoringSettings.HIDE_USER_DATA_FROM_LOG, Key::showDigests);
   }
 
   private static void apply(LogLevel level) {

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -65,11 +66,17 @@ final class MigrationOptions {
       description = "How long to wait for an unreachable server. Default: ${DEFAULT-VALUE}")
   private long patienceSeconds;
 
+  @Mixin private KeyNames keyNames = new KeyNames();
+
   @Option(names = "--json", description = "Prints the result as one line of JSON.")
   private boolean json;
 
   boolean isOnce() {
     return once;
+  }
+
+  KeyNames keyNames() {
+    return keyNames;
   }
 
   boolean isJson() {

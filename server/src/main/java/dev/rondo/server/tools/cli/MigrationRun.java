@@ -128,8 +128,8 @@ final class MigrationRun implements Callable<Integer> {
   private int report(List<Key> different) {
     Problems problems = migration.problems();
     problems.warnings().forEach(warning -> err.println("rondo: warning: " + warning));
-    Map<String, String> refused = problems.refused();
-    Map<String, String> reduced = problems.reduced();
+    Map<String, String> refused = problems.refused(options.keyNames()::of);
+    Map<String, String> reduced = problems.reduced(options.keyNames()::of);
     Progress progress = migration.progress();
     boolean isComplete =
         different.isEmpty() && refused.isEmpty() && reduced.isEmpty() && problems.unnamed() == 0;
@@ -137,7 +137,7 @@ final class MigrationRun implements Callable<Integer> {
       Map<String, Object> fields = new LinkedHashMap<>();
       fields.put("copied", progress.copied());
       fields.put("bytes", progress.bytes());
-      fields.put("different", different.stream().map(Key::toString).toList());
+      fields.put("different", different.stream().map(options.keyNames()::of).toList());
       fields.put("refused", refused);
       fields.put("reduced", reduced);
       fields.put("unnamed", problems.unnamed());
@@ -150,7 +150,8 @@ final class MigrationRun implements Callable<Integer> {
     print("were not copied", refused);
     print("were copied incompletely", reduced);
     Map<String, String> differences = new LinkedHashMap<>();
-    different.forEach(key -> differences.put(key.toString(), "differs from the source"));
+    different.forEach(
+        key -> differences.put(options.keyNames().of(key), "differs from the source"));
     print("differ", differences);
     if (!different.isEmpty()) {
       out.println("If the application is still writing, stop it and run the same command again");

@@ -150,7 +150,7 @@ public final class RondoCli implements Runnable {
         || failure instanceof StoreException
         || failure instanceof BackupException
         || failure instanceof IOException) {
-      line.getErr().println("rondo: " + failure.getMessage());
+      line.getErr().println("rondo: " + KeyNames.messageOf(failure, line.getParseResult()));
       return CommandLine.ExitCode.SOFTWARE;
     }
     throw failure;

@@ -183,7 +183,7 @@ final class UndoFlushCommand implements Callable<Integer> {
       case IN_TRANSACTION -> "restored without the changes of a transaction that was open";
       case SKIPPED ->
           "skipped: many of their elements were removed after the flush; --force restores them";
-      case FAILED -> "FAILED: unreadable or too large; the logs of the nodes name them";
+      case FAILED -> "FAILED: unreadable or too large; the logs of the nodes have their digests";
     };
   }
 

@@ -182,7 +182,9 @@ public final class RedisConnection implements Closeable {
           nothing.isNull() ? new RedisValue.Nil() : new RedisValue.Text("");
       case SimpleStringRedisMessage text -> new RedisValue.Text(text.content());
       case IntegerRedisMessage number -> new RedisValue.Whole(number.value());
-      case ErrorRedisMessage error -> new RedisValue.Failure(error.content());
+      // tools print errors, and the one for an unknown command quotes keys and values
+      case ErrorRedisMessage error ->
+          new RedisValue.Failure(error.content().split(", with args beginning with", 2)[0]);
       case ArrayHeaderRedisMessage array when depth < MAX_DEPTH ->
           array.isNull() ? new RedisValue.Nil() : readItems(array.length(), depth + 1);
       default -> throw new IOException(address + ": unexpected answer: " + message);

@@ -2,11 +2,13 @@ package dev.rondo.server.tools.migration;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.key.Key;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /** Keys that could not be copied exactly, with reasons. Thread-safe. */
 public final class Problems {
@@ -14,10 +16,13 @@ public final class Problems {
   private static final int MAX_NAMED = 10_000;
 
   @GuardedBy("this")
-  private final Map<String, String> refused = new TreeMap<>();
+  private final Map<Key, String> refused = new HashMap<>();
 
   @GuardedBy("this")
-  private final Map<String, String> reduced = new TreeMap<>();
+  private final Map<String, String> refusedOthers = new HashMap<>();
+
+  @GuardedBy("this")
+  private final Map<Key, String> reduced = new HashMap<>();
 
   @GuardedBy("this")
   private final Set<String> warnings = new TreeSet<>();
@@ -27,17 +32,17 @@ public final class Problems {
 
   /** Records that the target rejected a key. */
   synchronized void refused(Key key, String reason) {
-    add(refused, key.toString(), reason);
+    add(refused, key, reason);
   }
 
   /** Records that a key was only partly copied. */
   synchronized void reduced(Key key, String missing) {
-    add(reduced, key.toString(), missing);
+    add(reduced, key, missing);
   }
 
   /** Something that is not a key was not copied. */
   synchronized void refused(String name, String reason) {
-    add(refused, name, reason);
+    refusedOthers.put(name, reason);
   }
 
   /** Records something that could not be checked, and is probably no loss. */
@@ -51,9 +56,9 @@ public final class Problems {
   }
 
   @GuardedBy("this")
-  private void add(Map<String, String> problems, String name, String reason) {
-    if (problems.size() < MAX_NAMED || problems.containsKey(name)) {
-      problems.put(name, reason);
+  private void add(Map<Key, String> problems, Key key, String reason) {
+    if (problems.size() < MAX_NAMED || problems.containsKey(key)) {
+      problems.put(key, reason);
     } else {
       unnamed++;
     }
@@ -61,24 +66,26 @@ public final class Problems {
 
   /** Clears a key's problems when it is copied again or deleted. */
   synchronized void forget(Key key) {
-    if (!refused.isEmpty() || !reduced.isEmpty()) {
-      refused.remove(key.toString());
-      reduced.remove(key.toString());
-    }
+    refused.remove(key);
+    reduced.remove(key);
   }
 
   synchronized boolean isRefused(Key key) {
-    return !refused.isEmpty() && refused.containsKey(key.toString());
+    return refused.containsKey(key);
   }
 
-  /** Keys that are missing in the target, as {@code database/key}, with reasons. */
-  public synchronized Map<String, String> refused() {
-    return new TreeMap<>(refused);
+  /** What is missing in the target, by name, with reasons. */
+  public synchronized Map<String, String> refused(Function<Key, String> name) {
+    Map<String, String> named = new TreeMap<>(refusedOthers);
+    refused.forEach((key, reason) -> named.put(name.apply(key), reason));
+    return named;
   }
 
   /** Partly copied keys, each with the part that is missing. */
-  public synchronized Map<String, String> reduced() {
-    return new TreeMap<>(reduced);
+  public synchronized Map<String, String> reduced(Function<Key, String> name) {
+    Map<String, String> named = new TreeMap<>();
+    reduced.forEach((key, missing) -> named.put(name.apply(key), missing));
+    return named;
   }
 
   /** The number of further rejected or partly copied keys that are not listed. */

@@ -162,8 +162,7 @@ final class ValueReader {
     } catch (ServerErrorException e) {
       throw e.isTransient() || e.isRedirection()
           ? e
-          : ServerErrorException.permanent(
-              "key %s of %s cannot be read: %s".formatted(key, server.address(), e.getMessage()));
+          : ServerErrorException.unreadable(key, server.address(), e.getMessage());
     }
   }
 

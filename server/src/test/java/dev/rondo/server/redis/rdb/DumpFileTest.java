@@ -1,6 +1,7 @@
 package dev.rondo.server.redis.rdb;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -48,7 +49,12 @@ class DumpFileTest {
             new DumpFile.Receiver() {
               @Override
               public void key(Key key, byte[] payload, long expireAtMillis) {
-                keys.add(key + " " + (expireAtMillis == Entry.NO_EXPIRY ? "" : expireAtMillis));
+                keys.add(
+                    key.database()
+                        + "/"
+                        + new String(key.bytes(), UTF_8)
+                        + " "
+                        + (expireAtMillis == Entry.NO_EXPIRY ? "" : expireAtMillis));
                 payloads.add(payload);
               }
 
@@ -123,7 +129,7 @@ class DumpFileTest {
     String end = "\u00ff" + "\0".repeat(8);
     Map.of(
             "\0\u0001k?short", "a record is invalid",
-            "\u0010\u0001h\u0003abc", "the value of 3/h is invalid",
+            "\u0010\u0001h\u0003abc", "the value of 3/sha256:aaa9402664f1a41f is invalid",
             "\u00ffmore", "its records end before the file does")
         .forEach((corrupt, error) ->
             assertThatThrownBy(() ->
