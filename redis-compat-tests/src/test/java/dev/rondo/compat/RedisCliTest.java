@@ -213,7 +213,8 @@ class RedisCliTest extends AgainstEachServer {
     String measured = result.output().replace('\r', '\n');
     for (String name :
         List.of("PING_INLINE", "PING_MBULK", "SET", "GET", "INCR", "MSET .10 keys.")) {
-      assertThat(measured).containsPattern(name + ": [0-9.]+ requests per second");
+      // redis-benchmark divides by whole milliseconds, and a run may take less than one
+      assertThat(measured).containsPattern(name + ": ([0-9.]+|inf) requests per second");
     }
     assertThat(measured).doesNotContainIgnoringCase("error");
   }

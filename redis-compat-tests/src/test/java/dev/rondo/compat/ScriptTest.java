@@ -272,9 +272,13 @@ class ScriptTest extends AgainstEachServer {
           .isEqualTo("*2\r\n:1\r\n$1\r\n0\r\n");
       assertThat(eval(client, BUCKET, "1", "b", "2", "0.5", "101", "1"))
           .isEqualTo("*2\r\n:0\r\n$3\r\n0.5\r\n");
+      long beforeMillis = System.currentTimeMillis();
       assertThat(eval(client, BUCKET, "1", "b", "2", "0.5", "102", "1"))
           .isEqualTo("*2\r\n:1\r\n$1\r\n0\r\n");
-      assertThat(client.call("TTL", "b").integer()).isEqualTo(100);
+      long leftMillis = client.call("PTTL", "b").integer();
+      long elapsedMillis = System.currentTimeMillis() - beforeMillis;
+      // as exact as TTL, which rounds to seconds, but for any duration of the two calls
+      assertThat(leftMillis).isBetween(99_500 - elapsedMillis, 100_499L);
     }
   }
 
