@@ -3,8 +3,12 @@ package dev.rondo.server.tools.cli;
 import dev.rondo.server.json.Json;
 import dev.rondo.server.redis.rdb.DumpWriter;
 import dev.rondo.server.redis.rdb.TargetServer;
+import dev.rondo.server.redis.reply.ServerAddress;
+import dev.rondo.server.redis.reply.ServerErrorException;
 import dev.rondo.server.tools.migration.DumpExport;
 import dev.rondo.server.tools.migration.Endpoint;
+import dev.rondo.server.tools.migration.EventSetting;
+import dev.rondo.server.tools.migration.ExtraKeys;
 import dev.rondo.server.tools.migration.Migration;
 import dev.rondo.server.tools.restore.OpenBackup;
 import java.io.IOException;
@@ -28,9 +32,10 @@ import picocli.CommandLine.Spec;
     name = "export",
     description = {
       "Copies all data from Rondo to Redis or Valkey, or to a dump file.",
-      "A target server must be Redis 4.0 or newer, or Valkey. If"
-          + " notify-keyspace-events is set to KA, the command keeps copying changes until"
-          + " you press Enter. To resume an interrupted export, run the same command again.",
+      "A target server must be Redis 4.0 or newer, or Valkey. The command keeps copying changes"
+          + " until you press Enter. To resume an interrupted export, run the same command again.",
+      "While it reads from running nodes, the command adds the letters that it needs to"
+          + " notify-keyspace-events.",
       "If TARGET is a file name, the command writes a dump that Redis can load. The"
           + " data comes from the running nodes or from a backup."
     },
@@ -55,6 +60,13 @@ final class ExportCommand implements Callable<Integer> {
               + " ${DEFAULT-VALUE}")
   private TargetServer loader = TargetServer.REDIS_7_4;
 
+  @Option(
+      names = "--mirror",
+      description =
+          "Makes a target server equal to Rondo: overwrites its keys, and deletes those that"
+              + " Rondo does not have, within the selected databases and patterns.")
+  private boolean mirror;
+
   @Mixin private BackupOptions backups = new BackupOptions();
   @Mixin private MigrationOptions options = new MigrationOptions();
   @Mixin private RedisOptions redis = new RedisOptions();
@@ -73,6 +85,10 @@ final class ExportCommand implements Callable<Integer> {
     if (backups.hasName() && !backups.isGiven()) {
       throw new ParameterException(spec.commandLine(), "--name needs --from");
     }
+    if (mirror && (options.isReplace() || !RedisUrl.isUrl(target))) {
+      throw new ParameterException(
+          spec.commandLine(), "--mirror needs a redis:// or rediss:// target, and no --replace");
+    }
     // without the ending, HOST:PORT would silently become a file name
     if (!RedisUrl.isUrl(target) && target.endsWith(".rdb")) {
       return toFile(Path.of(target));
@@ -85,17 +101,40 @@ final class ExportCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
     }
-    Migration.Options choices = options.choices(url.databases());
+    Migration.Options choices = options.choices(url.databases(), extraKeys());
+    ServerAddress source = node.server(MigrationOptions.TIMEOUT);
     Migration migration =
-        Migration.between(
-            Endpoint.at(node.server(MigrationOptions.TIMEOUT)),
-            redis.endpoint(url, environment),
-            choices);
-    return new MigrationRun(spec.commandLine(), migration, options).call();
+        Migration.between(Endpoint.at(source), redis.endpoint(url, environment), choices);
+    try (EventSetting events = new EventSetting(source, this::warn)) {
+      try {
+        events.add("A");
+      } catch (ServerErrorException e) {
+        // the comparison of all keys at the cutover needs no events
+        warn("keyspace events cannot be enabled: " + e.getMessage());
+      }
+      return new MigrationRun(spec.commandLine(), migration, options).call();
+    }
+  }
+
+  private ExtraKeys extraKeys() {
+    if (mirror) {
+      return ExtraKeys.DELETE;
+    }
+    return options.isReplace() ? ExtraKeys.COUNT : ExtraKeys.REFUSE;
+  }
+
+  private void warn(String warning) {
+    spec.commandLine().getErr().println("rondo: warning: " + warning);
+  }
+
+  private List<ServerAddress> liveNodes() throws IOException, InterruptedException {
+    ServerAddress login = node.server(MigrationOptions.TIMEOUT);
+    return new ClusterQueries(node)
+        .liveNodes().stream().map(each -> login.at(each.host(), each.port())).toList();
   }
 
   private int toFile(Path path) throws IOException, InterruptedException {
-    Migration.Options choices = options.choices(List.of());
+    Migration.Options choices = options.choices(List.of(), extraKeys());
     ProgressLine display = ProgressLine.on(spec.commandLine().getErr());
     long keys;
     int status = 0;
@@ -103,10 +142,10 @@ final class ExportCommand implements Callable<Integer> {
       DoubleConsumer progress =
           fraction -> display.show("exporting", fraction, file.keys() + " keys", "");
       if (!backups.isGiven()) {
-        display.say(
-            "rondo: note: keys that clients create or rename during the export may be missing;"
-                + " for a snapshot, export a backup with --from");
-        new DumpExport(node.server(MigrationOptions.TIMEOUT), choices, file).run(progress);
+        ServerAddress source = node.server(MigrationOptions.TIMEOUT);
+        try (EventSetting events = new EventSetting(source, this::warn)) {
+          new DumpExport(source, this::liveNodes, choices, file).run(events, progress);
+        }
       } else {
         try (OpenBackup backup = backups.open(spec.commandLine().getErr())) {
           BackupDump.write(backup, choices.selection(), file, progress);

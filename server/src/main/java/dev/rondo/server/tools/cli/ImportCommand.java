@@ -2,6 +2,7 @@ package dev.rondo.server.tools.cli;
 
 import dev.rondo.server.redis.reply.ServerAddress;
 import dev.rondo.server.tools.migration.Endpoint;
+import dev.rondo.server.tools.migration.ExtraKeys;
 import dev.rondo.server.tools.migration.Migration;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,13 +51,14 @@ final class ImportCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     ServerAddress target = node.server(MigrationOptions.TIMEOUT);
+    ExtraKeys extraKeys = options.isReplace() ? ExtraKeys.KEEP : ExtraKeys.REFUSE;
     Migration migration;
     if (RedisUrl.isUrl(source)) {
       RedisUrl url = url();
-      Migration.Options choices = options.choices(url.databases());
+      Migration.Options choices = options.choices(url.databases(), extraKeys);
       migration = Migration.between(redis.endpoint(url, environment), Endpoint.at(target), choices);
     } else {
-      migration = Migration.ofFile(Path.of(source), target, options.choices(List.of()));
+      migration = Migration.ofFile(Path.of(source), target, options.choices(List.of(), extraKeys));
     }
     return new MigrationRun(spec.commandLine(), migration, options).call();
   }

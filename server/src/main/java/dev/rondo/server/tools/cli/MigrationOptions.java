@@ -2,6 +2,7 @@ package dev.rondo.server.tools.cli;
 
 import dev.rondo.server.redis.bulk.Sleeper;
 import dev.rondo.server.tools.client.Pace;
+import dev.rondo.server.tools.migration.ExtraKeys;
 import dev.rondo.server.tools.migration.Migration;
 import dev.rondo.server.tools.migration.Selection;
 import java.time.Duration;
@@ -37,7 +38,8 @@ final class MigrationOptions {
       names = "--replace",
       description =
           "Allows a target that is not empty. Keys that also exist in the source are"
-              + " overwritten, and other keys are kept.")
+              + " overwritten, and other keys are kept. An export counts those, and fails if there"
+              + " are any.")
   private boolean replace;
 
   @Option(
@@ -79,6 +81,10 @@ final class MigrationOptions {
     return keyNames;
   }
 
+  boolean isReplace() {
+    return replace;
+  }
+
   boolean isJson() {
     return json;
   }
@@ -87,13 +93,14 @@ final class MigrationOptions {
    * The choices for a migration.
    *
    * @param named the database that the URL names, if any
+   * @param extraKeys what to do with keys that only the target has
    */
-  Migration.Options choices(List<Integer> named) {
+  Migration.Options choices(List<Integer> named, ExtraKeys extraKeys) {
     Sleeper sleeper = RondoCli.sleeperOf(command);
     try {
       return new Migration.Options(
           new Selection(mapping(named), patterns),
-          replace,
+          extraKeys,
           TimeUnit.SECONDS.toMillis(patienceSeconds),
           () -> Pace.of(bytesPerSecond, System::nanoTime, sleeper),
           sleeper);

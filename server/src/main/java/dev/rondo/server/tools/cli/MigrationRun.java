@@ -3,6 +3,7 @@ package dev.rondo.server.tools.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.rondo.server.json.Json;
+import dev.rondo.server.tools.migration.ExtraKeys;
 import dev.rondo.server.tools.migration.Migration;
 import dev.rondo.server.tools.migration.Problems;
 import dev.rondo.server.tools.migration.Progress;
@@ -48,7 +49,7 @@ final class MigrationRun implements Callable<Integer> {
     this.display = ProgressLine.on(err);
   }
 
-  /** Returns the exit code: 1 if anything was not copied exactly. */
+  /** Returns the exit code: 1 if anything was not copied exactly, or an export left extra keys. */
   @Override
   public Integer call() throws IOException, InterruptedException {
     err.println("copying " + migration.description());
@@ -132,7 +133,11 @@ final class MigrationRun implements Callable<Integer> {
     Map<String, String> reduced = problems.reduced(options.keyNames()::of);
     Progress progress = migration.progress();
     boolean isComplete =
-        different.isEmpty() && refused.isEmpty() && reduced.isEmpty() && problems.unnamed() == 0;
+        different.isEmpty()
+            && refused.isEmpty()
+            && reduced.isEmpty()
+            && problems.unnamed() == 0
+            && problems.extraKeys() == 0;
     if (options.isJson()) {
       Map<String, Object> fields = new LinkedHashMap<>();
       fields.put("copied", progress.copied());
@@ -141,6 +146,7 @@ final class MigrationRun implements Callable<Integer> {
       fields.put("refused", refused);
       fields.put("reduced", reduced);
       fields.put("unnamed", problems.unnamed());
+      fields.put("extra", problems.extraKeys());
       out.println(Json.of(fields));
       return isComplete ? 0 : 1;
     }
@@ -159,8 +165,16 @@ final class MigrationRun implements Callable<Integer> {
     if (problems.unnamed() > 0) {
       out.println("%,d more have problems".formatted(problems.unnamed()));
     }
+    if (problems.extraKeys() > 0) {
+      out.println(
+          "%,d keys exist only in the target, and may be sessions that have ended: --mirror deletes them"
+              .formatted(problems.extraKeys()));
+    }
     if (isComplete) {
-      out.println("no difference in keys, types, values and expiries");
+      out.println(
+          migration.extraKeys() == ExtraKeys.KEEP
+              ? "all keys of the source are equal in the target; its other keys were not compared"
+              : "no difference in keys, types, values and expiries");
     }
     return isComplete ? 0 : 1;
   }

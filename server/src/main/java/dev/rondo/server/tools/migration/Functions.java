@@ -23,7 +23,7 @@ final class Functions {
       copy(
           source,
           target,
-          job.keepsForeignKeys() || !job.selection().isEverything(),
+          job.extraKeys().areKept() || !job.selection().isEverything(),
           job.problems());
     }
   }

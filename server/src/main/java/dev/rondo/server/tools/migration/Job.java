@@ -10,7 +10,7 @@ import java.time.InstantSource;
  * What a task of a migration is given.
  *
  * @param target any node of it
- * @param keepsForeignKeys whether to keep keys that the source never had
+ * @param extraKeys what to do with keys that the source never had
  * @param targetIsEmpty whether the target had no keys at the beginning
  * @param copiesFunctions whether this task copies the function libraries
  * @param retryLimitMillis how long an unreachable server is waited for
@@ -18,7 +18,7 @@ import java.time.InstantSource;
 record Job(
     ServerAddress target,
     Selection selection,
-    boolean keepsForeignKeys,
+    ExtraKeys extraKeys,
     boolean targetIsEmpty,
     boolean copiesFunctions,
     long retryLimitMillis,

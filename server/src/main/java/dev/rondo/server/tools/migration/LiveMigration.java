@@ -74,6 +74,10 @@ final class LiveMigration implements MigrationTask {
   private @Nullable KeyScan sourceScan;
 
   private @Nullable KeyScan targetScan;
+
+  /** How many keys the latest scan has found that only the target has, and that stay. */
+  private long extraKeys;
+
   private boolean targetIsEmpty;
   private boolean mustScan;
   private boolean mustCopyFunctions;
@@ -160,6 +164,7 @@ final class LiveMigration implements MigrationTask {
       }
       nextCheckMillis = 0;
       List<Key> different = new Attempt(server, writer, verifier).run();
+      job.problems().addExtraKeys(extraKeys);
       counts.begin(Phase.ENDED, 0);
       return different;
     }
@@ -185,7 +190,7 @@ final class LiveMigration implements MigrationTask {
   }
 
   private void remember(List<Key> keys) {
-    if (job.keepsForeignKeys() && !keys.stream().allMatch(seen::add)) {
+    if (job.extraKeys().areKept() && !keys.stream().allMatch(seen::add)) {
       job.problems().warn(Migration.DELETIONS_UNKNOWN);
     }
   }
@@ -292,6 +297,7 @@ final class LiveMigration implements MigrationTask {
           targetIsEmpty ? null : new KeyScan(verifier.target(), job.selection()::writesDatabase);
       sourceScan = ofSource;
       targetScan = ofTarget;
+      extraKeys = 0;
       mustScan = false;
       if (ofTarget == null) {
         counts.begin(Phase.COPYING, VALUE_COST * ofSource.size());
@@ -332,12 +338,19 @@ final class LiveMigration implements MigrationTask {
 
     /** Copying a key that the source does not have deletes it. */
     private void visitTarget(List<Key> chunk) throws IOException {
-      changes.addAll(
-          verifier.missing(
-              chunk.stream()
-                  .map(job.selection()::inSource)
-                  .filter(key -> isOwn(key) && (!job.keepsForeignKeys() || seen.contains(key)))
-                  .toList()));
+      List<Key> candidates =
+          chunk.stream()
+              .map(job.selection()::inSource)
+              .filter(
+                  key -> isOwn(key) && (job.extraKeys() != ExtraKeys.KEEP || seen.contains(key)))
+              .toList();
+      for (Key key : verifier.missing(candidates)) {
+        if (job.extraKeys() == ExtraKeys.COUNT && !seen.contains(key)) {
+          extraKeys++;
+        } else {
+          changes.add(key);
+        }
+      }
       counts.done(chunk.size());
     }
 

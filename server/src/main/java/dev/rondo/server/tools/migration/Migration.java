@@ -42,13 +42,13 @@ public final class Migration {
   /**
    * The user's options.
    *
-   * @param replace whether the target may have other keys, which stay
+   * @param extraKeys what to do with keys that only the target has
    * @param retryLimitMillis how long an unreachable server is waited for
    * @param pace creates a bandwidth limiter, one for each server that is copied
    */
   public record Options(
       Selection selection,
-      boolean replace,
+      ExtraKeys extraKeys,
       long retryLimitMillis,
       Supplier<Pace> pace,
       Sleeper sleeper) {}
@@ -129,7 +129,7 @@ public final class Migration {
     return new Job(
         target,
         options.selection(),
-        options.replace(),
+        options.extraKeys(),
         targetIsEmpty,
         tasks.isEmpty(),
         options.retryLimitMillis(),
@@ -164,7 +164,7 @@ public final class Migration {
       throws IOException {
     Selection selection = options.selection();
     Marker.Attempt attempt =
-        new Marker.Attempt(source, selection + (options.replace() ? " --replace" : ""), history);
+        new Marker.Attempt(source, selection + options.extraKeys().option(), history);
     Optional<String> earlier = Marker.read(to);
     long keys =
         to.sizes(selection::writesDatabase).values().stream().mapToLong(Long::longValue).sum()
@@ -174,12 +174,16 @@ public final class Migration {
           "the target has an interrupted copy %s: complete that first, or delete the key rondo:import"
               .formatted(earlier.get().lines().findFirst().orElse("")));
     }
-    if (earlier.isEmpty() && keys > 0 && !options.replace()) {
+    if (earlier.isEmpty() && keys > 0 && options.extraKeys() == ExtraKeys.REFUSE) {
       throw new IOException(
-          "the target has %d keys already: --replace keeps them, and replaces those that the source has, too"
-              .formatted(keys));
+          "the target has %d keys already: %s"
+              .formatted(
+                  keys,
+                  to.info().isRondo()
+                      ? "--replace keeps them, and replaces those that the source has, too"
+                      : "--mirror makes it equal to the source, and deletes its other keys"));
     }
-    if (earlier.isPresent() && options.replace() && !history.isEmpty()) {
+    if (earlier.isPresent() && options.extraKeys() == ExtraKeys.KEEP && !history.isEmpty()) {
       problems.warn(DELETIONS_UNKNOWN);
     }
     Marker.write(to, attempt.text());
@@ -227,6 +231,11 @@ public final class Migration {
         .map(MigrationTask::warning)
         .filter(warning -> !warning.isEmpty())
         .toList();
+  }
+
+  /** What happens to keys that only the target has. */
+  public ExtraKeys extraKeys() {
+    return options.extraKeys();
   }
 
   /** What could not be copied as it is. */

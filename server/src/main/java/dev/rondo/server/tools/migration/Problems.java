@@ -30,6 +30,18 @@ public final class Problems {
   @GuardedBy("this")
   private long unnamed;
 
+  @GuardedBy("this")
+  private long extraKeys;
+
+  synchronized void addExtraKeys(long count) {
+    extraKeys += count;
+  }
+
+  /** How many keys only the target has; see {@link ExtraKeys#COUNT}. */
+  public synchronized long extraKeys() {
+    return extraKeys;
+  }
+
   /** Records that the target rejected a key. */
   synchronized void refused(Key key, String reason) {
     add(refused, key, reason);

@@ -6,15 +6,27 @@ import java.util.Arrays;
 
 /**
  * The keys that the source has had, as 64-bit hashes in an open-addressing table. With {@code
- * --replace}, they tell a key that the source has deleted from one that it never had. Not
- * thread-safe.
+ * --replace}, they tell a key that the source has deleted from one that it never had. An export to
+ * a file uses them to write no key twice. Not thread-safe.
  */
 final class SeenKeys {
   /** 64 MB. */
-  private static final int MAX_SLOTS = 1 << 23;
+  private static final int DEFAULT_SLOTS = 1 << 23;
 
+  /** The largest power of two that an array can have. */
+  static final int MOST_SLOTS = 1 << 30;
+
+  private final int maxSlots;
   private long[] slots = new long[1 << 10];
   private int size;
+
+  SeenKeys() {
+    this(DEFAULT_SLOTS);
+  }
+
+  SeenKeys(int maxSlots) {
+    this.maxSlots = maxSlots;
+  }
 
   /** Returns false if there is no room for the key. */
   boolean add(Key key) {
@@ -23,7 +35,7 @@ final class SeenKeys {
       return true;
     }
     if (size >= slots.length / 4 * 3) {
-      if (slots.length == MAX_SLOTS) {
+      if (slots.length == maxSlots) {
         return false;
       }
       long[] old = slots;
