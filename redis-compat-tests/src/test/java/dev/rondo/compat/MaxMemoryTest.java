@@ -100,6 +100,8 @@ class MaxMemoryTest extends AgainstEachServer {
     try (RawClient client = server().connect()) {
       assertThat(call(client, "OBJECT FREQ k")).startsWith("-ERR An LFU maxmemory policy is not");
       set(client, "maxmemory-policy", "allkeys-lfu");
+      // otherwise the count drops if a minute of the clock ends between two commands
+      set(client, "lfu-decay-time", "0");
       client.call("SET", "new", "v".repeat(100));
       assertThat(call(client, "OBJECT FREQ new")).isEqualTo(":5");
       assertThat(call(client, "GET new")).startsWith("$100");
@@ -109,6 +111,7 @@ class MaxMemoryTest extends AgainstEachServer {
       assertThat(call(client, "OBJECT IDLETIME new"))
           .startsWith("-ERR An LFU maxmemory policy is selected, idle time not tracked.");
       assertThat(call(client, "OBJECT FREQ nope")).isEqualTo("$-1");
+      set(client, "lfu-decay-time", "1");
     }
   }
 
