@@ -95,8 +95,8 @@ record Environment(@Nullable Path file, List<Assignment> assignments) {
    * @throws ConfigException if both are set, or the file has no secret
    */
   static String secret(Map<String, String> variables, String variable) {
-    String file = variables.get(variable + OF_FILE);
-    if (file == null) {
+    String file = variables.getOrDefault(variable + OF_FILE, "");
+    if (file.isEmpty()) {
       return variables.getOrDefault(variable, "");
     }
     String origin = "environment variable " + variable + OF_FILE;

@@ -44,6 +44,7 @@ class DeployedSettingsTest {
             .matcher(Files.readString(DEPLOY.resolve(file)))
             .results()
             .map(match -> match.group(1).toLowerCase(Locale.ROOT).replace('_', '-'))
+            .map(name -> name.replace("-secret-file", "-secret"))
             .toList();
 
     assertThat(names).isNotEmpty().allMatch(name -> Settings.find(name).isPresent());

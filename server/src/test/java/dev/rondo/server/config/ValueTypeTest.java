@@ -75,18 +75,19 @@ class ValueTypeTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
+      quoteCharacter = '`',
       value = {
         "appendonly | maybe | argument must be 'yes' or 'no'",
         "timeout | abc | argument couldn't be parsed into an integer",
         "timeout | 1.5 | argument couldn't be parsed into an integer",
-        "timeout | ' 5' | argument couldn't be parsed into an integer",
+        "timeout | ` 5` | argument couldn't be parsed into an integer",
         "timeout | +5 | argument couldn't be parsed into an integer",
-        "timeout | '' | argument couldn't be parsed into an integer",
+        "timeout | `` | argument couldn't be parsed into an integer",
         "timeout | -1 | argument must be between 0 and 2147483647 inclusive",
         "maxclients | 0 | argument must be between 1 and 2147483647 inclusive",
         "proto-max-bulk-len | 1 | argument must be between 1048576 and 9223372036854775807 inclusive",
         "maxmemory | xx | argument must be a memory value",
-        "maxmemory | '' | argument must be a memory value",
+        "maxmemory | `` | argument must be a memory value",
         "maxmemory | 50% | argument must be a memory value",
         "maxmemory | 1.5gb | argument must be a memory value",
         "maxmemory | -1 | argument must be a memory value",

@@ -122,7 +122,7 @@ class DoctorTest {
     assertThat(verdict.findings()).extracting(Finding::finding).containsExactly("backup-missing");
     assertThat(first.rondo("doctor", "--wait").out())
         .startsWith("Safe: any one node may fail")
-        .containsPattern("rondo backup --all-nodes --keep 7 .*--port \\d+");
+        .containsPattern("rondo backup --keep 7 .*--port \\d+");
     await()
         .atMost(LIMIT)
         .untilAsserted(() ->

@@ -128,7 +128,7 @@ public final class FrontEnd implements AutoCloseable {
             cluster.iterations,
             link,
             (_, _, _) -> true,
-            RequestSettings.DEFAULT,
+            RequestSettings.DEFAULT.withSloppy(true), // these nodes write without leases
             replicas,
             SlotLeases.NONE,
             new UnconfirmedKeys(SlotLeases.NONE, RowAges.NONE),

@@ -118,6 +118,9 @@ public interface ReadMessages {
       long id = in.varint();
       Status status = in.status();
       int parts = in.below(HAS_TERM + HAS_ROW + 1);
+      if ((parts & ~(HAS_TERM | HAS_ROW)) != 0) {
+        throw new IllegalArgumentException("unknown parts of a reply: " + parts);
+      }
       long term = (parts & HAS_TERM) == 0 ? 0 : in.hybridTime();
       return new ReadReply(id, status, (parts & HAS_ROW) == 0 ? null : in.tail(), term);
     }

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class ClusterAdmission {
   /** What an operator can do about a node of another cluster. */
   public static final String REMEDY =
-      "If a node has a wrong address or a leftover data directory, stop it. To merge the clusters, start or forget all their missing nodes, and run this on a node of the cluster that is to be given up, with the id of the other";
+      "If a node has a wrong address or a leftover data directory, stop it, and start it with the right address or an empty directory. To merge the clusters, start or forget all their missing nodes, and run this on a node of the cluster that is to be given up, with the id of the other";
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterAdmission.class);
 

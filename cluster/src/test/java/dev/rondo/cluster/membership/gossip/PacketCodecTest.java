@@ -249,7 +249,7 @@ final class PacketCodecTest {
 
   @Test
   void unknownContentsAreForwarded() {
-    String longer = DELTA_HEX.replace("0029" + "04", "002f" + "04") + "00000000" + "b0ef";
+    String longer = DELTA_HEX.replace("0029" + "04", "002f" + "04") + "00000000" + "a0ef";
     GossipPacket read = PacketCodec.decode(bytes(longer));
     assertThat(((Delta) read).reports().getFirst().member()).isEqualTo(MEMBER);
     assertThat(hex(read)).isEqualTo(longer);

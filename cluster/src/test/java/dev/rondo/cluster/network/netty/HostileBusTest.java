@@ -139,7 +139,7 @@ final class HostileBusTest {
       assertThat(answer.kind()).isEqualTo(Packet.REFUSED);
       assertThat(answer.body()[0]).isEqualTo((byte) 3);
       assertThat(new String(answer.body(), 1, answer.body().length - 1, US_ASCII))
-          .isEqualTo("this node supports versions 1 to 3, the other one 4 to 5");
+          .isEqualTo("this node supports versions 3 to 3, the other one 4 to 5");
       assertThat(peer.readToEnd()).isEmpty();
     }
     assertThat(refusal(one, claimed).reason()).isEqualTo(Reason.VERSION);
@@ -157,8 +157,8 @@ final class HostileBusTest {
         assertThat(theirs.kind()).isEqualTo(Packet.HELLO);
         Hello hello =
             new Hello(
-                1,
-                1,
+                3,
+                3,
                 new NodeId(5),
                 ConnectionClass.DATA,
                 new byte[Hello.NONCE_BYTES],

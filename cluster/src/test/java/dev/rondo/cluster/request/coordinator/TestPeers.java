@@ -297,8 +297,8 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
           throw new AssertionError("nothing is claimed here");
         },
         (target, key, _) -> hints.add(target + " " + key),
-        new RequestSettings(
-            2000, !fallbacks.isEmpty(), hedgePercent, 0, limits, RequestSettings.BUSY_WRITES),
+        // sloppy, because most of these tests write without leases
+        new RequestSettings(2000, true, hedgePercent, 0, limits, RequestSettings.BUSY_WRITES),
         replicaCount,
         leases,
         new UnconfirmedKeys(leases, RowAges.NONE),

@@ -417,7 +417,7 @@ class VerdictTest {
     assertThat(verdict("uuu", "123").findings())
         .singleElement()
         .asString()
-        .contains("foreign-node", "old:6379", "empty one");
+        .contains("foreign-node", "old:6379", "empty directory", "rondo merge ID");
   }
 
   @Test
