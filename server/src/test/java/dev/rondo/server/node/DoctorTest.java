@@ -115,6 +115,22 @@ class DoctorTest {
   }
 
   @Test
+  void aSoleSeedIsARisk(@TempDir Path others) throws IOException {
+    try (LocalNode seed = new LocalNode(others);
+        LocalNode second = new LocalNode(others)) {
+      seed.start("--seeds", seed.address());
+      second.start("--seeds", seed.address());
+
+      await()
+          .atMost(LIMIT)
+          .untilAsserted(() ->
+              assertThat(verdict(seed).findings())
+                  .extracting(Finding::finding)
+                  .contains("bootstrap-without-quorum"));
+    }
+  }
+
+  @Test
   void aHealthyClusterGetsOnlyAdvice() throws IOException {
     Verdict verdict = awaitHealthy();
 

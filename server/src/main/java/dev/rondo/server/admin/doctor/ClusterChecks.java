@@ -181,6 +181,14 @@ final class ClusterChecks {
   }
 
   private void bus() {
+    nodesWhere(facts -> facts.hasLoneSeed() != null && survey.layout().nodes().size() > 1)
+        .ifPresent(nodes ->
+            findings.accept(
+                Check.BOOTSTRAP_WITHOUT_QUORUM.found(
+                    "With the settings of %s, a seed that loses its disk may serve an empty cluster."
+                        .formatted(nodes),
+                    "Give all nodes the same three seeds, and remove cluster-bootstrap-quorum no.",
+                    "")));
     nodesWhere(facts -> facts.hasPreviousSecret() != null)
         .ifPresent(nodes ->
             findings.accept(

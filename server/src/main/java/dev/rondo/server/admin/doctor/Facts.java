@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param backupMaxAgeMillis {@code backup-max-age}
  * @param isBusOpen always false; the doctor of release 0.4.0 requires the field
  * @param hasPreviousSecret null unless {@code cluster-previous-secret} is set
+ * @param hasLoneSeed null unless its settings let one seed bootstrap a cluster alone
  * @param outdatedUsers those whose configuration on it is not in effect; null for none
  * @param minReplicas {@code min-replicas-to-write}; null if it is not in force
  * @param recovery null unless it may have lost writes
@@ -53,6 +54,7 @@ public record Facts(
     long backupMaxAgeMillis,
     boolean isBusOpen,
     @Nullable Boolean hasPreviousSecret,
+    @Nullable Boolean hasLoneSeed,
     @Nullable List<String> outdatedUsers,
     @Nullable Long minReplicas,
     @Nullable Recovery recovery,

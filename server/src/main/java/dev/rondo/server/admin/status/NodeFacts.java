@@ -126,6 +126,7 @@ public final class NodeFacts implements Supplier<Facts> {
         TimeUnit.SECONDS.toMillis(config.get(StorageSettings.BACKUP_MAX_AGE)),
         false,
         isRotatingSecret() ? true : null,
+        hasLoneSeed() ? true : null,
         Optional.of(parts.outdatedUsers().get()).filter(names -> !names.isEmpty()).orElse(null),
         unlessZero(StorageSettings.minReplicas(config)),
         clusterView.recovery(),
@@ -227,6 +228,12 @@ public final class NodeFacts implements Supplier<Facts> {
     settings.put(
         "requirepass", parts.users().defaultAccount().needsNoPassword() ? "not set" : "set");
     return settings;
+  }
+
+  private boolean hasLoneSeed() {
+    return ClusterSettings.isCluster(config)
+        && (config.get(ClusterSettings.SEEDS).size() <= 1
+            || !config.get(ClusterSettings.BOOTSTRAP_QUORUM));
   }
 
   private boolean isRotatingSecret() {
