@@ -27,7 +27,9 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/** Measures one column of scripts/bench-collections, and prints lines of "what|target|result". */
+/**
+ * Measures one column of scripts/benchmark collections, and prints lines of "what|target|result".
+ */
 final class CollectionLoad {
   private static final int SMALL = 1000;
   private static final int AT_ONCE = 500;

@@ -41,8 +41,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures each serial stage of a store by its CPU time, for {@code scripts/bench-ceilings}. Needs
- * Linux. Prints a line for each stage: its name, microseconds per operation, the ceiling per
+ * Measures each serial stage of a store by its CPU time, for {@code scripts/benchmark ceilings}.
+ * Needs Linux. Prints a line for each stage: its name, microseconds per operation, the ceiling per
  * second, and the kind of operation.
  *
  * <p>Arguments: an empty directory, the number of rows, and the number of read threads. It leaves a

@@ -28,8 +28,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
- * Measures the purge of tombstones, for {@code scripts/bench-ceilings}. The argument is the store
- * that {@code StoreCeilings} has left, and the output has the same form.
+ * Measures the purge of tombstones, for {@code scripts/benchmark ceilings}. The argument is the
+ * store that {@code StoreCeilings} has left, and the output has the same form.
  */
 public final class PurgeCeiling {
   private static final long BLOCK_BYTES = 8 << 10;
