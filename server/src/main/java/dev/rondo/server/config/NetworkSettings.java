@@ -121,12 +121,11 @@ public final class NetworkSettings {
 
   public static final Setting<Integer> IO_THREADS =
       fixed(
-              "io-threads",
-              integer(0, MAX_IO_THREADS),
-              0,
-              "Number of event loops that serve clients; 0 uses the number of CPUs minus one,"
-                  + " at least 1 and at most 8.")
-          .alias("event-loops");
+          "io-threads",
+          integer(0, MAX_IO_THREADS),
+          0,
+          "Number of event loops that serve clients; 0 uses the number of CPUs minus one,"
+              + " at least 1 and at most 8.");
 
   public static final Setting<Integer> IO_THREADS_BUSY_PERCENT =
       changeable(

@@ -51,7 +51,6 @@ class SettingsTest {
   @CsvSource({
     "port, port",
     "PORT, port",
-    "event-loops, io-threads",
     "slave-read-only, replica-read-only",
     "hash-max-ziplist-entries, hash-max-listpack-entries"
   })
