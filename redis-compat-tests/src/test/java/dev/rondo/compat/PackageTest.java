@@ -176,6 +176,16 @@ class PackageTest {
   }
 
   @Test
+  void theFormerEnvironmentFileIsMovedAndLeavesNoLink() throws IOException {
+    String left =
+        maintain(
+            "echo RONDO_PORT=7 >/etc/rondo/environment; postinst configure 0.2.0 >/dev/null;"
+                + " ls /etc/rondo; cat /etc/default/rondo");
+
+    assertThat(left).isEqualTo("rondo.conf\nRONDO_PORT=7\n");
+  }
+
+  @Test
   void purgingEmptiesAMountedVolume() throws IOException {
     String left =
         maintain(
