@@ -5,7 +5,6 @@ import com.google.gson.GsonBuilder;
 import com.google.gson.Strictness;
 import com.google.gson.ToNumberPolicy;
 import java.util.Locale;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -25,23 +24,11 @@ public final class Json {
           .create();
 
   private static final Pattern CAPITAL = Pattern.compile("[A-Z]");
-  private static final Pattern ESCAPE = Pattern.compile("\\\\(u202[89]|[btnfr\\\\])");
 
   private Json() {}
 
   public static String of(Object value) {
-    return ESCAPE
-        .matcher(GSON.toJson(value))
-        .replaceAll(escape -> Matcher.quoteReplacement(respell(escape.group())));
-  }
-
-  /** Older nodes read control characters only as numbers, and write line separators unescaped. */
-  private static String respell(String escape) {
-    return switch (escape.charAt(1)) {
-      case '\\' -> escape;
-      case 'u' -> Character.toString(Integer.parseInt(escape.substring(2), 16));
-      default -> "\\u%04x".formatted((int) escape.translateEscapes().charAt(0));
-    };
+    return GSON.toJson(value);
   }
 
   /** The text of a constant. */

@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Holds the bytes that scripts and older nodes read. */
+/** Holds the bytes that scripts and other nodes read. */
 final class JsonTest {
   record Note(String someText) {}
 
   @Test
-  void escapesAsOlderNodesExpect() {
+  void escapesEveryLineBreak() {
     Note note = new Note("\n\t\\n\"<" + (char) 0x2028);
-    String text = "{\"some-text\":\"\\u000a\\u0009\\\\n\\\"<" + (char) 0x2028 + "\"}";
+    String text = "{\"some-text\":\"\\n\\t\\\\n\\\"<\\u2028\"}";
     assertThat(Json.of(note)).isEqualTo(text);
     assertThat(JsonReader.read(text, Note.class)).isEqualTo(note);
   }

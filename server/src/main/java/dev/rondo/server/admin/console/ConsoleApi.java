@@ -67,7 +67,7 @@ public final class ConsoleApi {
       Facts.@Nullable Leases leases,
       Facts.@Nullable Repair repair,
       Facts.@Nullable Move move,
-      Facts.@Nullable Background background) {}
+      Facts.Background background) {}
 
   /**
    * The answers of several nodes.

@@ -241,9 +241,6 @@ final class ClusterChecks {
   }
 
   private void databases() {
-    if (survey.layout().isUpgrading()) {
-      return; // a node of 0.3.0 does not start with the advised settings
-    }
     boolean showsCluster =
         answers.values().stream()
             .anyMatch(facts ->

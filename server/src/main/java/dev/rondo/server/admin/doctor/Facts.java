@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * @param openTransaction null unless it has recently failed to end one
  * @param spreadScript the busiest script with keys of several slots; null for none
  * @param flushes what it retains of each flush; null for nothing
- * @param background null from a node of release 0.3.0
  * @param advisedIoThreads null unless the default of {@code io-threads} leaves CPUs unused
  * @param secrets a short hash of its users and passwords, which no finding shows; null during a
  *     rotation of the cluster secret
@@ -61,7 +60,7 @@ public record Facts(
     @Nullable OpenTransaction openTransaction,
     @Nullable SpreadScript spreadScript,
     @Nullable List<FlushReport> flushes,
-    @Nullable Background background,
+    Background background,
     @Nullable Long advisedIoThreads,
     @Nullable String secrets,
     Map<String, String> settings) {
@@ -208,7 +207,7 @@ public record Facts(
   /**
    * The merge of the other replicas after this node may have lost writes.
    *
-   * @param counts whether it has given up waiting for them, and serves
+   * @param counts always false; the doctor of release 0.4.0 requires the field
    * @param unmerged the ids of the nodes whose copies it has yet to merge
    */
   public record Recovery(boolean counts, List<String> unmerged) {}

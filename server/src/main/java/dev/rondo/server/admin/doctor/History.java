@@ -48,11 +48,11 @@ public final class History {
    * @param latencyMicros the 99th percentile of the commands
    * @param diskReads the reads that waited for the disk
    * @param diskBytes the size of the table files and the body log
-   * @param processorPermille of the node's CPUs; null from release 0.1.0
-   * @param capacityPermille of its scarcest resource; the same
-   * @param keys on the node, in all databases; the same
-   * @param residentBytes of the process; null from release 0.3.0, or if it is unknown
-   * @param nodeMemoryBytes the limit of the former; null from release 0.3.0
+   * @param processorPermille of the node's CPUs
+   * @param capacityPermille of its scarcest resource
+   * @param keys on the node, in all databases
+   * @param residentBytes of the process; null if it is unknown
+   * @param nodeMemoryBytes the limit of the former
    * @param errorCodes the most frequent of the errors; null for none
    * @param spanMillis how much time a summary has samples of; null in a sample
    */
@@ -64,16 +64,16 @@ public final class History {
       long reads,
       long diskReads,
       long diskBytes,
-      @Nullable Long processorPermille,
-      @Nullable Long capacityPermille,
-      @Nullable Long keys,
+      long processorPermille,
+      long capacityPermille,
+      long keys,
       @Nullable Long residentBytes,
-      @Nullable Long nodeMemoryBytes,
+      long nodeMemoryBytes,
       @Nullable Map<String, Long> errorCodes,
       @Nullable Long spanMillis) {
 
     private static Sample emptySummary(long endMillis) {
-      return new Sample(endMillis, 0, 0, 0, 0, 0, 0, null, null, null, null, null, null, 0L);
+      return new Sample(endMillis, 0, 0, 0, 0, 0, 0, 0, 0, 0, null, 0, null, 0L);
     }
 
     private Sample plus(Sample next) {
@@ -89,11 +89,11 @@ public final class History {
           reads + next.reads,
           diskReads + next.diskReads,
           next.diskBytes,
-          peak(processorPermille, next.processorPermille),
-          peak(capacityPermille, next.capacityPermille),
+          Math.max(processorPermille, next.processorPermille),
+          Math.max(capacityPermille, next.capacityPermille),
           next.keys,
           peak(residentBytes, next.residentBytes),
-          peak(nodeMemoryBytes, next.nodeMemoryBytes),
+          Math.max(nodeMemoryBytes, next.nodeMemoryBytes),
           mostFrequent(codes),
           Objects.requireNonNull(spanMillis) + PERIOD_MILLIS);
     }
@@ -103,12 +103,8 @@ public final class History {
     }
   }
 
-  /**
-   * Some samples and summaries, the oldest first.
-   *
-   * @param summaries null from release 0.3.0
-   */
-  public record Samples(List<Sample> samples, @Nullable List<Sample> summaries) {}
+  /** Some samples and summaries, the oldest first. */
+  public record Samples(List<Sample> samples, List<Sample> summaries) {}
 
   /** The {@link Sample#errorCodes} for the counts of errors by their code. */
   public static @Nullable Map<String, Long> mostFrequent(Map<String, Long> counts) {
@@ -155,7 +151,7 @@ public final class History {
   /** Adds to a copy those samples and summaries that are later than all present ones. */
   synchronized void addNew(Samples more) {
     appendNew(samples, more.samples(), MAX_SAMPLES);
-    appendNew(summaries, Objects.requireNonNullElse(more.summaries(), List.of()), MAX_SUMMARIES);
+    appendNew(summaries, more.summaries(), MAX_SUMMARIES);
   }
 
   private static void appendNew(Deque<Sample> series, List<Sample> more, int max) {

@@ -60,7 +60,7 @@ final class NodeChecks {
       Optional.ofNullable(facts.openTransaction()).ifPresent(checks::transaction);
       Optional.ofNullable(facts.spreadScript()).ifPresent(checks::script);
       facts.hints().forEach(checks::hints);
-      Optional.ofNullable(facts.background()).ifPresent(checks::background);
+      checks.background(facts.background());
       Optional.ofNullable(facts.advisedIoThreads()).ifPresent(checks::ioThreads);
       Optional.ofNullable(facts.repair()).ifPresent(checks::repair);
       Optional.ofNullable(facts.certificateExpiresMillis()).ifPresent(checks::certificate);
@@ -272,24 +272,15 @@ final class NodeChecks {
   private void recovery(Facts.Recovery recovery, boolean countsInRegion) {
     String others =
         recovery.unmerged().stream().map(survey::nameOf).collect(Collectors.joining(", "));
-    if (recovery.counts()) {
-      found(
-          Check.RECOVERY_INCOMPLETE,
-          "%s may have lost writes, and serves without having merged the copies of %s."
-              .formatted(name, others),
-          "Writes that only those copies have are missing until their nodes are back. Start them, or replace them.",
-          "");
-    } else {
-      found(
-          Check.NODE_RECOVERING,
-          "%s may have lost writes, and %s until it has merged %s."
-              .formatted(
-                  name,
-                  countsInRegion ? "counts only at the LOCAL levels" : "does not count",
-                  others.isEmpty() ? "the other replicas" : "the copies of " + others),
-          "Start the nodes that are down. If their data is lost, replace or forget them. Then wait:",
-          "rondo doctor --wait");
-    }
+    found(
+        Check.NODE_RECOVERING,
+        "%s may have lost writes, and %s until it has merged %s."
+            .formatted(
+                name,
+                countsInRegion ? "counts only at the LOCAL levels" : "does not count",
+                others.isEmpty() ? "the other replicas" : "the copies of " + others),
+        "Start the nodes that are down. If their data is lost, replace or forget them. Then wait:",
+        "rondo doctor --wait");
   }
 
   private void transaction(Facts.OpenTransaction open) {

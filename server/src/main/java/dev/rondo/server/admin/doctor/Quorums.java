@@ -38,7 +38,7 @@ final class Quorums {
   Quorums(Layout layout, int minReplicas) {
     this.minReplicas = minReplicas;
     levels = layout.levels();
-    lostDataCentres = layout.isUpgrading() ? Set.of() : layout.lostDataCentres();
+    lostDataCentres = layout.lostDataCentres();
     for (Node node : layout.nodes()) {
       dataCentres.put(node.id(), node.dataCentre());
     }

@@ -50,7 +50,7 @@ public record Survey(Layout layout, Map<NodeId, Facts> facts, Set<NodeId> silent
   /** Whether a node does not count, because it may have lost writes. */
   boolean isRecovering(Node node) {
     Facts own = facts.get(node.id());
-    return own != null && own.recovery() != null && !own.recovery().counts();
+    return own != null && own.recovery() != null;
   }
 
   /** The leases of a node that is up, as far as they are known. */

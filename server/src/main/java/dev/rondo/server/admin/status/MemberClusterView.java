@@ -289,9 +289,8 @@ public final class MemberClusterView implements ClusterView {
 
   @Override
   public Facts.@Nullable Recovery recovery() {
-    boolean counts = !node.recovery().isMerging();
     List<String> unmerged = node.recovery().unmerged().stream().map(NodeId::toString).toList();
-    return counts && unmerged.isEmpty() ? null : new Facts.Recovery(counts, unmerged);
+    return node.recovery().isMerging() ? new Facts.Recovery(false, unmerged) : null;
   }
 
   @Override

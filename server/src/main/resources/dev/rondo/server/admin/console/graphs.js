@@ -47,7 +47,7 @@ const MEANINGS = {
   TIMEOUT: 'Another node did not respond in time; a write may have taken effect',
   WRONGPASS: 'A wrong user or password',
   WRONGTYPE: 'The key has another type',
-  [OTHER_CODES]: 'Rarer codes, or the errors of a node with an older release',
+  [OTHER_CODES]: 'Rarer codes',
 };
 
 const plots = new Map();

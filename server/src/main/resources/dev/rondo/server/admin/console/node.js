@@ -37,7 +37,7 @@ export const nodePage = {
       card(overview, node, true),
       findings.length > 0 && section('Findings that name this node', '', h('ul.card.findings', findings.map((each) => finding(verdict, each)))),
       graphSections(verdict, [node]),
-      figures[id]?.background && background(figures[id].background),
+      figures[id] && background(figures[id].background),
       figures[id]?.leases && verdict.nodes.length > 1 && section('Peers', 'As this node sees them', peers(verdict, node, figures[id])),
     ];
   },

@@ -78,12 +78,13 @@ class HistoryTest {
   }
 
   @Test
-  void readsTheSamplesOfThePreviousRelease() {
+  void readsASampleWithoutItsOptionalFields() {
     history.addNew(
         JsonReader.read(
             """
             {"samples":[{"time-millis":5000,"requests":1,"errors":1,"latency-micros":1,"reads":1,\
-            "disk-reads":1,"disk-bytes":1,"processor-permille":1,"capacity-permille":1,"keys":1}]}\
+            "disk-reads":1,"disk-bytes":1,"processor-permille":1,"capacity-permille":1,"keys":1,\
+            "node-memory-bytes":1}],"summaries":[]}\
             """,
             Samples.class));
 

@@ -27,14 +27,15 @@ import org.junit.jupiter.api.Test;
 class VerdictTest {
   static final String FACTS =
       """
-      {"version":"0.3.0","uptime-millis":5,"is-serving":true,"keys":7,"clients":1,\
+      {"version":"0.4.0","uptime-millis":5,"is-serving":true,"keys":7,"clients":1,\
       "disk":{"data-bytes":1,"free-bytes":900,"reserved-bytes":10,"is-full":false,"is-writable":true,"compression-percent":100},\
       "memory":{"stored-bytes":1,"cache-bytes":2,"limit-bytes":0,"reads":3,"disk-reads":0},\
       "hints":[{"target":"0000000000000002","count":1,"bytes":9,"is-overflown":false}],\
       "limits":[],"max-clients":100,\
       "repair":{"slots-done":1,"slots":2,"is-urgent":false,"differences":0,"age-millis":4,"interval-millis":5},\
       "move":{"slots-done":1,"slots":2,"still-millis":600000,"bytes":1,"millis":1},\
-      "backup-millis":0,"backup-max-age-millis":129600000,"is-bus-open":false,"settings":{"databases":"16"}}\
+      "backup-millis":0,"backup-max-age-millis":129600000,"is-bus-open":false,\
+      "background":{"cpu-percent":0,"jobs":[]},"settings":{"databases":"16"}}\
       """;
 
   private Level level = Level.Named.QUORUM;
@@ -150,6 +151,14 @@ class VerdictTest {
     assertThat(verdict("uuuddd", "123456").findings())
         .extracting(Finding::finding)
         .contains("no-quorum", "levels-cross-regions");
+  }
+
+  @Test
+  void survivingRegionKeepsItsQuorumDuringAnUpgrade() {
+    level = Level.Named.LOCAL_QUORUM;
+    isUpgrading = true;
+
+    assertThat(verdict("uuuddd", "123456").safe()).isTrue();
   }
 
   @Test
@@ -273,13 +282,12 @@ class VerdictTest {
   void starvedJobsAreNamed() {
     String fields =
         """
-        "background":{"cpu-percent":0,"jobs":[\
+        "jobs":[\
         {"name":"moves","spent-millis":9,"waited-millis":9,"is-waiting":true,"is-starved":false},\
-        {"name":"backup","spent-millis":9,"waited-millis":9,"is-waiting":true,"is-starved":true}]},\
-        "limits":[]\
+        {"name":"backup","spent-millis":9,"waited-millis":9,"is-waiting":true,"is-starved":true}]\
         """;
     facts =
-        Map.of(new NodeId(3), JsonReader.read(FACTS.replace("\"limits\":[]", fields), Facts.class));
+        Map.of(new NodeId(3), JsonReader.read(FACTS.replace("\"jobs\":[]", fields), Facts.class));
     assertThat(verdict("uuu", "123").findings())
         .filteredOn(finding -> finding.finding().equals("job-starved"))
         .singleElement()
@@ -287,9 +295,9 @@ class VerdictTest {
   }
 
   @Test
-  void theSetupForAllClientsIsNotAdvisedBeforeTheUpgradeIsComplete() {
+  void theSetupForAllClientsIsAdvisedDuringAnUpgradeToo() {
     isUpgrading = true;
-    assertThat(findingsWithDataIn(10, 5, "no")).doesNotContain("databases-hidden");
+    assertThat(findingsWithDataIn(10, 5, "no")).contains("databases-hidden");
   }
 
   private Verdict withThirdNode(String phase) {
@@ -353,18 +361,13 @@ class VerdictTest {
   @Test
   void namesTheCopiesThatARecoveryMisses() {
     String recovery =
-        "\"recovery\":{\"counts\":%s,\"unmerged\":[\"0000000000000003\"]},\"settings\"";
-    factsOfAll("\"settings\"", recovery.formatted(false));
+        "\"recovery\":{\"counts\":false,\"unmerged\":[\"0000000000000003\"]},\"settings\"";
+    factsOfAll("\"settings\"", recovery);
     assertThat(verdict("cud", "123").findings())
         .extracting(Finding::text)
         .contains(
             "n1 may have lost writes, and does not count until it has merged the copies of n3.")
         .noneMatch(text -> text.contains("is catching up"));
-
-    factsOfAll("\"settings\"", recovery.formatted(true));
-    assertThat(verdict("uud", "123").findings())
-        .extracting(Finding::finding)
-        .contains("recovery-incomplete");
   }
 
   @Test
