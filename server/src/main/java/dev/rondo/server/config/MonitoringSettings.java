@@ -157,8 +157,9 @@ public final class MonitoringSettings {
           "capacity-millicores",
           integer(0, 10_000_000),
           0,
-          "CPU allocated to this node in millicores, for the capacity metrics; 0 for all"
-              + " CPUs that it may use.");
+          "CPU allocated to this node in millicores; 0 for all CPUs that it may use. The"
+              + " capacity metrics follow it at once; threads and the budget of background"
+              + " work follow it at the next start.");
 
   public static final Setting<Integer> CAPACITY_TARGET =
       changeable(

@@ -27,6 +27,12 @@ record JvmFeatures(int cpus, boolean hasHugePages, boolean isCollectorChosen) {
     return new JvmFeatures(Runtime.getRuntime().availableProcessors(), offersHugePages(), isChosen);
   }
 
+  /** With no more CPUs than are allocated to the node, rounded up; 0 is no limit. */
+  JvmFeatures limitedTo(int millicores) {
+    int allocated = millicores == 0 ? cpus : Math.ceilDiv(millicores, 1000);
+    return new JvmFeatures(Math.min(cpus, allocated), hasHugePages, isCollectorChosen);
+  }
+
   private static boolean offersHugePages() {
     try {
       return !Files.readString(HUGE_PAGES).contains("[never]");

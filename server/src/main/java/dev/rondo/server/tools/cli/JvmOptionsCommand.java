@@ -5,6 +5,7 @@ import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigSources;
 import dev.rondo.server.config.MemoryPlan;
+import dev.rondo.server.config.MonitoringSettings;
 import dev.rondo.server.config.StorageSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,8 +46,14 @@ final class JvmOptionsCommand implements Callable<Integer> {
     List<String> settings = arguments.stream().filter(argument -> !argument.equals(HELP)).toList();
     Config config = new ConfigSources(environment, settings).resolve();
     MemoryPlan plan = MemoryPlan.of(config, ProcessProbe.machineBytes());
-    JvmFeatures java = JvmFeatures.detect(environment);
+    int millicores = config.get(MonitoringSettings.CAPACITY_MILLICORES);
+    JvmFeatures java = JvmFeatures.detect(environment).limitedTo(millicores);
     List<String> options = new ArrayList<>(JvmOptions.of(plan, java));
+    if (millicores > 0) {
+      // Java ignores a pod's request. With this, the collector, the compiler, the libraries and all
+      // of Rondo's pools and budgets count the same CPUs.
+      options.add("-XX:ActiveProcessorCount=" + java.cpus());
+    }
     if (ClusterSettings.isCluster(config)) {
       options.addAll(JvmOptions.ofMember(java));
     }

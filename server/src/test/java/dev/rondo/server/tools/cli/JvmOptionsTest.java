@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.server.config.MemoryPlan;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class JvmOptionsTest {
   private static final MemoryPlan PLAN = MemoryPlan.of(4L << 30);
@@ -15,6 +17,12 @@ class JvmOptionsTest {
         .contains("-XX:MaxInlineLevel=9", "-Drondo.warm-up.nice=12");
     assertThat(JvmOptions.ofMember(new JvmFeatures(4, false, false)))
         .containsExactly("-XX:PerMethodTrapLimit=1", "-XX:PerBytecodeTrapLimit=0");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 64", "1, 1", "2000, 2", "2001, 3", "100000, 64"})
+  void countsOnlyTheAllocatedCpusOfAHost(int millicores, int cpus) {
+    assertThat(new JvmFeatures(64, false, false).limitedTo(millicores).cpus()).isEqualTo(cpus);
   }
 
   @Test

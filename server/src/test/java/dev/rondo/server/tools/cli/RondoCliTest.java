@@ -207,6 +207,15 @@ class RondoCliTest {
   }
 
   @Test
+  void theJvmCountsOnlyTheCpusThatThePodRequests() {
+    assertThat(run("jvm-options")).isZero();
+    assertThat(out.toString()).doesNotContain("ActiveProcessorCount");
+
+    assertThat(run("jvm-options", "--capacity-millicores", "500")).isZero();
+    assertThat(out.toString().split("\\s")).contains("-XX:ActiveProcessorCount=1");
+  }
+
+  @Test
   void printsTheVersion() {
     assertThat(run("version")).isZero();
     assertThat(out.toString()).startsWith("rondo ").contains("as Redis 8.", "on Java ");
