@@ -1,4 +1,4 @@
-# A cluster of three nodes. First make the secrets, then apply this file:
+# A cluster of three nodes, which needs three machines. First make the secrets, then apply this file:
 #
 #   kubectl create secret generic rondo \
 #     --from-literal=password="$(openssl rand -hex 24)" --from-literal=cluster="$(openssl rand -hex 24)"
@@ -88,6 +88,7 @@ spec:
       serviceAccountName: rondo
       # after the wait, a clean stop writes changed rows to the table; after a kill the next start takes longer
       terminationGracePeriodSeconds: 600
+      affinity: {"podAntiAffinity":{"requiredDuringSchedulingIgnoredDuringExecution":[{"labelSelector":{"matchLabels":{"app":"rondo"}},"topologyKey":"kubernetes.io/hostname"}]}}
       # otherwise a service "rondo" sets RONDO_PORT to a URL, and commands in the pod fail
       enableServiceLinks: false
       securityContext:
@@ -98,12 +99,6 @@ spec:
         runAsUser: 900
         seccompProfile:
           type: RuntimeDefault
-      topologySpreadConstraints:
-        - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
-          whenUnsatisfiable: ScheduleAnyway
-          labelSelector:
-            matchLabels: {app: rondo}
       containers:
         - name: rondo
           image: rondo:0.4.0
@@ -116,8 +111,6 @@ spec:
               valueFrom: {resourceFieldRef: {resource: requests.cpu, divisor: 1m}}
             - name: RONDO_SEEDS
               value: rondo-0.rondo-nodes:6379,rondo-1.rondo-nodes:6379,rondo-2.rondo-nodes:6379
-            - name: RONDO_CLUSTER_BOOTSTRAP_QUORUM
-              value: "yes"
             - name: RONDO_CLUSTER_ANNOUNCE_IP
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
             - name: RONDO_REQUIREPASS
@@ -173,4 +166,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 50Gi}
-# Written by "scripts/chart generate" from deploy/chart: 8f95b526a684f9ab
+# Written by "scripts/chart generate" from deploy/chart: 998344bcaa080715

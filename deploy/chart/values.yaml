@@ -17,6 +17,7 @@ gitOps: false
 
 # The setting node-memory. Keep it below the container's limit.
 memory: 3gb
+# A node sizes its threads and its background work by the CPUs that it requests.
 resources:
   requests: {cpu: "2", memory: 4Gi}
   limits: {memory: 4Gi}
@@ -79,12 +80,15 @@ region:
   # HOST:PORT of three nodes in each other region. With them, this region bootstraps no cluster alone.
   seeds: []
 
-# Nodes are always spread over machines where that is possible.
+# Each node needs a machine of its own, and its pod stays Pending without one. With true, nodes are only
+# spread where that is possible, so one machine may have all replicas of a key. Use it for tests.
+shareMachines: false
 zones:
-  # Also demands an even spread over zones, and makes a node's zone its rack.
+  # Demands an even spread over zones, and makes a node's zone its rack.
   enabled: false
 nodeSelector: {}
 tolerations: []
+# Added to the rule that keeps the nodes apart.
 affinity: {}
 
 # An account that may read and scale this StatefulSet. Without it, only deploy/scale-in removes nodes.

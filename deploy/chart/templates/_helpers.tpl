@@ -21,6 +21,18 @@
 {{ $wanted }}
 {{- end }}
 
+{{/* The value "affinity" as JSON, and a machine for each node: any two nodes may have replicas of one key. */}}
+{{- define "rondo.affinity" -}}
+{{- $affinity := .Values.affinity | default dict | deepCopy -}}
+{{- if not .Values.shareMachines -}}
+{{- $field := "requiredDuringSchedulingIgnoredDuringExecution" -}}
+{{- $anti := $affinity.podAntiAffinity | default dict -}}
+{{- $apart := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (dict "app" .Release.Name)) -}}
+{{- $_ := set $affinity "podAntiAffinity" (set $anti $field (append (get $anti $field | default list) $apart)) -}}
+{{- end -}}
+{{ toJson $affinity }}
+{{- end }}
+
 {{/* What the pods of nodes and of backups have in common. */}}
 {{- define "rondo.pod" -}}
 # otherwise a service "rondo" sets RONDO_PORT to a URL, and commands in the pod fail

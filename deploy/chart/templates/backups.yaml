@@ -30,7 +30,6 @@ spec:
               args:
                 - backup
                 - --host={{ .Release.Name }}
-                - --all-nodes
                 {{- with .Values.backups.user }}
                 - {{ printf "--user=%s" . | quote }}
                 {{- end }}

@@ -27,16 +27,19 @@ spec:
       {{- end }}
       # after the wait, a clean stop writes changed rows to the table; after a kill the next start takes longer
       terminationGracePeriodSeconds: {{ add .Values.stopWaitSeconds 120 }}
-      {{- with .Values.affinity }}
+      {{- with include "rondo.affinity" . | fromJson }}
       affinity: {{ toJson . }}
       {{- end }}
       {{- include "rondo.pod" . | nindent 6 }}
+      {{- if or .Values.shareMachines .Values.zones.enabled }}
       topologySpreadConstraints:
+        {{- if .Values.shareMachines }}
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: {app: {{ $name }}}
+        {{- end }}
         {{- if .Values.zones.enabled }}
         - maxSkew: 1
           topologyKey: topology.kubernetes.io/zone
@@ -44,6 +47,7 @@ spec:
           labelSelector:
             matchLabels: {app: {{ $name }}}
         {{- end }}
+      {{- end }}
       containers:
         - name: rondo
           image: {{ .Values.image }}
@@ -69,8 +73,6 @@ spec:
             - name: RONDO_DATA_CENTRE
               value: {{ quote . }}
             {{- end }}
-            - name: RONDO_CLUSTER_BOOTSTRAP_QUORUM
-              value: "yes"
             - name: RONDO_CLUSTER_ANNOUNCE_IP
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
             - name: RONDO_REQUIREPASS

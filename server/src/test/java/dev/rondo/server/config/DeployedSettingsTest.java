@@ -81,6 +81,16 @@ class DeployedSettingsTest {
         .containsExactly("startupProbe /live", "readinessProbe /up", "livenessProbe /live");
   }
 
+  @Test
+  void kubernetesGivesEachNodeItsOwnMachine() throws IOException {
+    assertThat(Files.readString(DEPLOY.resolve("kubernetes.yaml")))
+        .contains(
+            """
+            affinity: {"podAntiAffinity":{"requiredDuringSchedulingIgnoredDuringExecution":\
+            [{"labelSelector":{"matchLabels":{"app":"rondo"}},"topologyKey":"kubernetes.io/hostname"}]}}
+            """);
+  }
+
   /** The last line has a checksum of the chart and of the lines before it, so no Helm is needed. */
   @Test
   void theManifestsAreThoseOfTheChart() throws IOException, NoSuchAlgorithmException {
