@@ -57,7 +57,7 @@ public record User(
   }
 
   /** Whether it may do everything, also what later versions add. */
-  boolean mayDoEverything() {
+  public boolean mayDoEverything() {
     return selectors.getFirst().allowsEverything();
   }
 

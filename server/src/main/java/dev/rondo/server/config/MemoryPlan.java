@@ -69,13 +69,15 @@ public record MemoryPlan(
     return of(wanted == 0 ? defaultNodeBytes(machineBytes) : wanted);
   }
 
-  /**
-   * A quarter of the machine, between 1 GB and 8 GB; but an eighth is left to the system, which
-   * needs it for sockets and files.
-   */
+  /** An eighth of the machine is left to the system, which needs it for sockets and files. */
+  public static long mostNodeBytes(long machineBytes) {
+    return machineBytes - machineBytes / 8;
+  }
+
+  /** A quarter of the machine, between 1 GB and 8 GB, as far as it has room for that. */
   static long defaultNodeBytes(long machineBytes) {
     long wanted = Math.clamp(machineBytes / 4, MIN_DEFAULT_BYTES, MAX_DEFAULT_BYTES);
-    return Math.max(MIN_NODE_BYTES, Math.min(wanted, machineBytes - machineBytes / 8));
+    return Math.max(MIN_NODE_BYTES, Math.min(wanted, mostNodeBytes(machineBytes)));
   }
 
   /**

@@ -20,6 +20,7 @@ import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.process.Threads;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -108,9 +109,23 @@ final class NodeDoctor {
     PrefixSampler prefixes = new PrefixSampler(base.store(), databases, base.clock(), thread);
     this.inquiry = new NodeInquiry(self, clusterView, facts, history, activity, prefixes, thread);
     this.histories = new Histories(inquiry);
+    NodeSetup setup =
+        new NodeSetup(
+            config,
+            parts.clients().users().users(),
+            base.clientLimit(),
+            new NodeSetup.Host(
+                ProcessProbe.machineBytes(),
+                ProcessHandle.current().info().arguments().map(List::of).orElse(List.of())),
+            task -> Thread.ofPlatform().daemon().name("rondo-setup").start(task));
     this.doctor =
         new Doctor(
-            () -> clusterView.layout(address), facts, inquiry, base.clock(), System::nanoTime);
+            () -> clusterView.layout(address),
+            facts,
+            setup::flaws,
+            inquiry,
+            base.clock(),
+            System::nanoTime);
     base.resources().add(thread, Threads::stop);
   }
 

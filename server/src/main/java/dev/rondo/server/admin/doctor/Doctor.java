@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the facts of all nodes. It asks only on demand, so an unobserved cluster does no work
@@ -29,6 +30,7 @@ public final class Doctor {
 
   private final Supplier<Layout> layouts;
   private final Supplier<Facts> own;
+  private final Supplier<@Nullable List<Check>> setupFlaws;
   private final Inquiry inquiry;
   private final InstantSource clock;
   private final LongSupplier nanoClock;
@@ -44,11 +46,13 @@ public final class Doctor {
   public Doctor(
       Supplier<Layout> layouts,
       Supplier<Facts> own,
+      Supplier<@Nullable List<Check>> setupFlaws,
       Inquiry inquiry,
       InstantSource clock,
       LongSupplier nanoClock) {
     this.layouts = layouts;
     this.own = own;
+    this.setupFlaws = setupFlaws;
     this.inquiry = inquiry;
     this.clock = clock;
     this.nanoClock = nanoClock;
@@ -101,6 +105,6 @@ public final class Doctor {
             .ifPresentOrElse(its -> facts.put(node.id(), its), () -> silent.add(node.id()));
       }
     }
-    return new Survey(layout, facts, silent, clock.millis());
+    return new Survey(layout, facts, silent, clock.millis(), setupFlaws.get());
   }
 }

@@ -5,9 +5,11 @@ import dev.rondo.cluster.membership.gossip.LeaseShare;
 import dev.rondo.server.admin.doctor.Layout.Node;
 import dev.rondo.server.admin.doctor.Layout.State;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that a verdict is based on.
@@ -15,8 +17,14 @@ import java.util.Set;
  * @param facts of the nodes that answered
  * @param silent the nodes that were asked, and did not answer
  * @param nowMillis since 1970
+ * @param setupFlaws those of this node; null if it serves only its own machine
  */
-public record Survey(Layout layout, Map<NodeId, Facts> facts, Set<NodeId> silent, long nowMillis) {
+public record Survey(
+    Layout layout,
+    Map<NodeId, Facts> facts,
+    Set<NodeId> silent,
+    long nowMillis,
+    @Nullable List<Check> setupFlaws) {
 
   /** A node's state by gossip, unless its own answer is worse: that is more recent. */
   State stateOf(Node node) {

@@ -89,6 +89,7 @@ public record Verdict(
     new RegionChecks(survey, findings::add).run();
     FlushChecks.run(survey, findings::add);
     ClusterChecks.run(survey, findings::add);
+    SetupChecks.run(survey, findings::add);
     findings.sort(Comparator.comparing(Finding::severity));
 
     Status status = statusOf(findings);

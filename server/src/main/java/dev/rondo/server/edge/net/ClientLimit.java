@@ -66,6 +66,11 @@ public final class ClientLimit {
     return new ClientLimit(config, most);
   }
 
+  /** Whether the limit of open files allows no higher {@code maxclients}. */
+  public boolean isSetByOpenFiles() {
+    return config.get(NetworkSettings.MAXCLIENTS) == most;
+  }
+
   /** {@code maxclients}, or the descriptors that the Sentinel port leaves if those are fewer. */
   public int ofDataPorts() {
     return Math.min(config.get(NetworkSettings.MAXCLIENTS), most - sentinelClients.get());

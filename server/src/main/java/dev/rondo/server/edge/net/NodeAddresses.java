@@ -108,7 +108,12 @@ public record NodeAddresses(
 
   /** Whether only programs on this machine reach the bus. */
   public boolean isBusOnLoopback() {
-    return bindHosts.stream().map(BindAddress::host).allMatch(NodeAddresses::isLoopback);
+    return areLoopback(bindHosts);
+  }
+
+  /** Whether only programs on this machine reach these addresses. */
+  public static boolean areLoopback(List<BindAddress> addresses) {
+    return addresses.stream().map(BindAddress::host).allMatch(NodeAddresses::isLoopback);
   }
 
   /**

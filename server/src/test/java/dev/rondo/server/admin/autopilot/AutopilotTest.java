@@ -59,7 +59,7 @@ class AutopilotTest {
 
   private StopRequest stop(Supplier<Layout> layouts) {
     return new StopRequest(
-        () -> new Survey(layouts.get(), facts, Set.of(), 0), isAboutToStop, leave, pods, 3);
+        () -> new Survey(layouts.get(), facts, Set.of(), 0, null), isAboutToStop, leave, pods, 3);
   }
 
   @ParameterizedTest

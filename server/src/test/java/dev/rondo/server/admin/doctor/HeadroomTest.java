@@ -31,7 +31,7 @@ class HeadroomTest {
   }
 
   private String veto(boolean needsAnswers) {
-    return new Headroom(new Survey(LAYOUT, facts, Set.of(), 0), 90, needsAnswers)
+    return new Headroom(new Survey(LAYOUT, facts, Set.of(), 0, null), 90, needsAnswers)
         .against(FOUR, THREE)
         .orElse("");
   }

@@ -95,7 +95,7 @@ class VerdictTest {
             isProvisional,
             strangers,
             donors);
-    return Verdict.of(new Survey(layout, facts, silent, 0));
+    return Verdict.of(new Survey(layout, facts, silent, 0, null));
   }
 
   private static String mayStop(Verdict verdict) {
