@@ -27,6 +27,9 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.rondo.cluster.upgrade.ClusterVersion;
+import dev.rondo.cluster.upgrade.Feature;
+import dev.rondo.cluster.upgrade.KeptFor;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.redis.bulk.Sleeper;
 import dev.rondo.server.tools.cli.RondoCli;
@@ -67,8 +70,9 @@ final class ArchitectureTest {
   private static final Set<String> CLUSTER_GROUPS =
       Set.of("membership", "placement", "request", "data", "repair", "network");
 
-  /** Like the module's root package, it is open to all packages of the cluster. */
-  private static final String CLUSTER_ASYNC = "dev.rondo.cluster.async";
+  /** Like the module's root package, these are open to all packages of the cluster. */
+  private static final Set<String> OPEN_TO_CLUSTER =
+      Set.of("dev.rondo.cluster.async", "dev.rondo.cluster.upgrade");
 
   /** The server's layers, the highest first. Packages in the same layer do not use each other. */
   private static final List<List<String>> SERVER_LAYERS =
@@ -238,6 +242,16 @@ final class ArchitectureTest {
           .beAnnotatedWith(GuardedBy.class);
 
   @ArchTest
+  static void nothingOutlivesTheReleaseThatItServes(JavaClasses classes) {
+    assertThat(ClusterVersion.PREVIOUS).isEqualTo(ClusterVersion.CURRENT - 1);
+    assertThat(Feature.values()).noneMatch(feature -> feature.isIn(ClusterVersion.PREVIOUS));
+    assertThat(classes.stream().flatMap(type -> type.getFields().stream()))
+        .filteredOn(field -> field.isAnnotatedWith(KeptFor.class))
+        .allMatch(
+            field -> field.getAnnotationOfType(KeptFor.class).version() == ClusterVersion.PREVIOUS);
+  }
+
+  @ArchTest
   static final ArchRule loggingGoesThroughSlf4j =
       noClasses().should().dependOnClassesThat(areIn("java.util.logging.."));
 
@@ -264,7 +278,7 @@ final class ArchitectureTest {
             partsOf(module).stream()
                 .filter(other ->
                     !other.equals(user)
-                        && !other.getName().equals(CLUSTER_ASYNC)
+                        && !OPEN_TO_CLUSTER.contains(other.getName())
                         && !allowed.contains(" " + other.getRelativeName() + "}"))
                 .map(other -> other.getName() + "..")
                 .toArray(String[]::new);

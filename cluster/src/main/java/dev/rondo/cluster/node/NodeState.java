@@ -1,6 +1,5 @@
 package dev.rondo.cluster.node;
 
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.membership.gossip.Member;
@@ -22,6 +21,7 @@ import dev.rondo.cluster.placement.share.Delay;
 import dev.rondo.cluster.placement.share.DelayProbe;
 import dev.rondo.cluster.region.RegionState;
 import dev.rondo.cluster.region.Regions;
+import dev.rondo.cluster.upgrade.Feature;
 import dev.rondo.storage.key.Slots;
 import java.util.Iterator;
 import java.util.List;

@@ -1,12 +1,12 @@
 package dev.rondo.cluster.region;
 
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.network.peer.LeasedState;
 import dev.rondo.cluster.network.peer.Placement;
 import dev.rondo.cluster.network.transport.NodeAddress;
+import dev.rondo.cluster.upgrade.Feature;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;

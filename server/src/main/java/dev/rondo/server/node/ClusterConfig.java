@@ -1,6 +1,5 @@
 package dev.rondo.server.node;
 
-import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.membership.gossip.Affiliation;
 import dev.rondo.cluster.membership.gossip.LeaseShare;
@@ -13,6 +12,7 @@ import dev.rondo.cluster.node.NodeSettings;
 import dev.rondo.cluster.placement.share.ShareSettings;
 import dev.rondo.cluster.repair.antientropy.RepairSettings;
 import dev.rondo.cluster.request.quorum.RequestSettings;
+import dev.rondo.cluster.upgrade.ClusterVersion;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StorageSettings;

@@ -42,7 +42,7 @@ public final class WholeFile implements StateFile {
   }
 
   public static WholeFile merge(Path dataDirectory) {
-    return dispensable(dataDirectory, "MERGE"); // release 0.1.0's inventory does not know it
+    return dispensable(dataDirectory, "MERGE");
   }
 
   public static WholeFile rollbackCounters(Path dataDirectory) {

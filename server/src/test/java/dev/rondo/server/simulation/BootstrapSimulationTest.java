@@ -2,7 +2,6 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.placement.ring.ClusterIdentity;
@@ -11,6 +10,7 @@ import dev.rondo.cluster.placement.ring.RingCodec;
 import dev.rondo.cluster.placement.ringchange.ForgetResult;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.cluster.upgrade.ClusterVersion;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.replica.Replica;
@@ -24,6 +23,7 @@ import dev.rondo.cluster.placement.ring.Ring;
 import dev.rondo.cluster.simulation.SimNode;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.cluster.time.ClusterClock;
+import dev.rondo.cluster.upgrade.ClusterVersion;
 import dev.rondo.server.edge.net.PipelineOrder;
 import dev.rondo.server.metadata.Metadata;
 import dev.rondo.storage.engine.DiskStore;

@@ -2,11 +2,11 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.network.transport.MessageCodec;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.cluster.upgrade.ClusterVersion;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,6 +2,7 @@ package dev.rondo.cluster.membership.gossip;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.network.transport.NodeAddress;
+import dev.rondo.cluster.upgrade.OutdatedNodes;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -21,7 +22,7 @@ import java.nio.charset.StandardCharsets;
  * @param weight its capacity in comparison to other members; 1 to 1,000,000
  * @param delayMillis how long work usually waits in it, up to {@link #MAX_DELAY_MILLIS}
  * @param protocolVersion the messages that it knows, 0 to 255; see {@link
- *     dev.rondo.cluster.ClusterVersion}
+ *     dev.rondo.cluster.upgrade.ClusterVersion}
  * @param tlsPort where it listens for clients that use TLS; 0 if it does not
  * @param sentinelPort where it answers as a Sentinel; 0 while no clients should be sent to it
  * @param isFull whether it refuses new data because of their limit, or did so seconds ago
@@ -47,7 +48,8 @@ public record Member(
     boolean isFull,
     LeaseShare share,
     int directPort,
-    Affiliation affiliation) {
+    Affiliation affiliation)
+    implements OutdatedNodes.Node {
   /** Longer delays are reported as this one. */
   public static final int MAX_DELAY_MILLIS = 1000;
 

@@ -12,6 +12,7 @@ import dev.rondo.cluster.network.transport.MalformedMessageException;
 import dev.rondo.cluster.network.transport.Message;
 import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.cluster.network.transport.Transport;
+import dev.rondo.cluster.upgrade.OutdatedNodes;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;

@@ -1,6 +1,6 @@
 package dev.rondo.cluster.membership.gossip;
 
-import dev.rondo.cluster.ClusterVersion;
+import dev.rondo.cluster.upgrade.ClusterVersion;
 import java.util.concurrent.Executor;
 
 /**

@@ -1,10 +1,10 @@
 package dev.rondo.cluster.network.peer;
 
-import dev.rondo.cluster.Feature;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.network.transport.NodeAddress;
+import dev.rondo.cluster.upgrade.Feature;
 import dev.rondo.storage.version.LeaseActors;
 import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.version.WriteIntent;

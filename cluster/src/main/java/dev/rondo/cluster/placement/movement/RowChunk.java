@@ -14,7 +14,7 @@ import java.util.function.Function;
 
 /**
  * A chunk of rows as bytes: each is a {@link KeyedRow}, with the entry as {@link EntryCodec} writes
- * it. Release 0.1.0 also requests chunks of versions alone.
+ * it. A pull may also request versions alone.
  */
 final class RowChunk {
   /** About how long a chunk gets: a few milliseconds of work on each side. */

@@ -1,10 +1,10 @@
 package dev.rondo.cluster.placement.ring;
 
-import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.network.transport.FieldReader;
 import dev.rondo.cluster.network.transport.FieldWriter;
 import dev.rondo.cluster.network.transport.MalformedMessageException;
+import dev.rondo.cluster.upgrade.ClusterVersion;
 import dev.rondo.storage.key.Slots;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;

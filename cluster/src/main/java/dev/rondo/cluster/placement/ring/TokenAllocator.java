@@ -1,7 +1,7 @@
 package dev.rondo.cluster.placement.ring;
 
-import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.upgrade.ClusterVersion;
 import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
 import java.util.Arrays;

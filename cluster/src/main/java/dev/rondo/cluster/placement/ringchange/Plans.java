@@ -1,6 +1,5 @@
 package dev.rondo.cluster.placement.ringchange;
 
-import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.membership.gossip.Member;
@@ -15,6 +14,7 @@ import dev.rondo.cluster.placement.ring.Substitution;
 import dev.rondo.cluster.placement.ring.TokenAllocator;
 import dev.rondo.cluster.placement.ring.Topology;
 import dev.rondo.cluster.region.Regions;
+import dev.rondo.cluster.upgrade.ClusterVersion;
 import dev.rondo.storage.store.Store;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,6 @@
 package dev.rondo.cluster.placement.ringchange;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.StateFile;
 import dev.rondo.cluster.membership.gossip.SharedState;
@@ -17,6 +16,7 @@ import dev.rondo.cluster.placement.ring.Ring;
 import dev.rondo.cluster.placement.ring.RingNode;
 import dev.rondo.cluster.placement.ring.Topology;
 import dev.rondo.cluster.placement.ring.TopologyCodec;
+import dev.rondo.cluster.upgrade.ClusterVersion;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

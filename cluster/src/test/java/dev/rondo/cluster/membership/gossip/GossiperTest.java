@@ -2,10 +2,10 @@ package dev.rondo.cluster.membership.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.membership.gossip.GossipPacket.Delta;
 import dev.rondo.cluster.membership.gossip.MembershipView.Status;
+import dev.rondo.cluster.upgrade.ClusterVersion;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;

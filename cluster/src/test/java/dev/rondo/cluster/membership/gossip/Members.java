@@ -1,8 +1,8 @@
 package dev.rondo.cluster.membership.gossip;
 
-import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.network.transport.NodeAddress;
+import dev.rondo.cluster.upgrade.ClusterVersion;
 
 /** Members for tests. */
 final class Members {

@@ -3,7 +3,6 @@ package dev.rondo.cluster.membership.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.membership.gossip.GossipPacket.Delta;
 import dev.rondo.cluster.membership.gossip.GossipPacket.Digest;
@@ -11,6 +10,7 @@ import dev.rondo.cluster.membership.gossip.GossipPacket.Row;
 import dev.rondo.cluster.membership.gossip.GossipPacket.State;
 import dev.rondo.cluster.network.transport.MalformedMessageException;
 import dev.rondo.cluster.network.transport.NodeAddress;
+import dev.rondo.cluster.upgrade.ClusterVersion;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;

@@ -2,7 +2,6 @@ package dev.rondo.cluster.membership.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.KeptInMemory;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.membership.gossip.Affiliation;
@@ -21,6 +20,7 @@ import dev.rondo.cluster.placement.ringchange.RingHolder;
 import dev.rondo.cluster.simulation.SimNetwork;
 import dev.rondo.cluster.simulation.SimNode;
 import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.cluster.upgrade.ClusterVersion;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;

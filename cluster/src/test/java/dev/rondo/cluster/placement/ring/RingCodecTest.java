@@ -4,8 +4,8 @@ import static dev.rondo.cluster.placement.ring.Rings.ALLOCATOR;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.upgrade.ClusterVersion;
 import dev.rondo.storage.Effort;
 import dev.rondo.storage.key.Slots;
 import java.util.Arrays;

@@ -3,10 +3,10 @@ package dev.rondo.cluster.placement.ring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.placement.ring.Plan.Kind;
 import dev.rondo.cluster.placement.ring.Plan.Phase;
+import dev.rondo.cluster.upgrade.ClusterVersion;
 import dev.rondo.storage.key.Slots;
 import java.util.Arrays;
 import java.util.HexFormat;

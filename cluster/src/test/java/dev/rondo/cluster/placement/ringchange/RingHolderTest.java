@@ -2,7 +2,6 @@ package dev.rondo.cluster.placement.ringchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.KeptInMemory;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.placement.ring.ClusterIdentity;
@@ -13,6 +12,7 @@ import dev.rondo.cluster.placement.ring.RingNode;
 import dev.rondo.cluster.placement.ring.TokenAllocator;
 import dev.rondo.cluster.placement.ring.Topology;
 import dev.rondo.cluster.placement.ring.TopologyCodec;
+import dev.rondo.cluster.upgrade.ClusterVersion;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param replicas the distinct replica sets of the slots; empty if it has no ring yet
  * @param dataCentres of the ring's nodes, by id
  * @param donors the nodes with rows that no replica has yet
- * @param allowsRegional false for a single node, and in a cluster that is being upgraded from 0.2.0
+ * @param allowsRegional false for a single node
  */
 public record BackupRing(
     String node,
@@ -63,7 +63,7 @@ public record BackupRing(
    */
   public Optional<String> gap(Collection<String> parts, @Nullable String region) {
     if (region != null && !allowsRegional) {
-      return Optional.of("a backup of one data centre needs a cluster whose upgrade is complete");
+      return Optional.of("a backup of one data centre needs a cluster");
     }
     if (!parts.containsAll(donors)) {
       return Optional.of("it needs the nodes that are still handing over their keys: " + donors);

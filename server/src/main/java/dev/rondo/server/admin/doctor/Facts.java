@@ -2,6 +2,7 @@ package dev.rondo.server.admin.doctor;
 
 import dev.rondo.cluster.membership.gossip.LeaseShare;
 import dev.rondo.cluster.placement.share.Delay;
+import dev.rondo.cluster.upgrade.KeptFor;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +52,7 @@ public record Facts(
     @Nullable Long certificateExpiresMillis,
     @Nullable Long backupMillis,
     long backupMaxAgeMillis,
-    boolean isBusOpen,
+    @KeptFor(version = 12) boolean isBusOpen,
     @Nullable Boolean hasPreviousSecret,
     @Nullable Boolean hasLoneSeed,
     @Nullable List<String> outdatedUsers,
@@ -210,7 +211,7 @@ public record Facts(
    * @param counts always false; the doctor of release 0.4.0 requires the field
    * @param unmerged the ids of the nodes whose copies it has yet to merge
    */
-  public record Recovery(boolean counts, List<String> unmerged) {}
+  public record Recovery(@KeptFor(version = 12) boolean counts, List<String> unmerged) {}
 
   /**
    * This node's part in the change of the ring that is in progress.

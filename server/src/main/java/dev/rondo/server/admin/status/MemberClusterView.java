@@ -1,6 +1,5 @@
 package dev.rondo.server.admin.status;
 
-import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.membership.gossip.LeaseShare;
 import dev.rondo.cluster.membership.gossip.Member;
@@ -16,6 +15,7 @@ import dev.rondo.cluster.placement.share.Delay;
 import dev.rondo.cluster.region.RegionLag;
 import dev.rondo.cluster.repair.antientropy.RepairStatus;
 import dev.rondo.cluster.request.transaction.StuckTransaction;
+import dev.rondo.cluster.upgrade.ClusterVersion;
 import dev.rondo.server.admin.clustermetadata.EventList;
 import dev.rondo.server.admin.doctor.Facts;
 import dev.rondo.server.admin.doctor.Layout;

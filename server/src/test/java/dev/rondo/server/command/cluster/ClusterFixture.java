@@ -1,6 +1,5 @@
 package dev.rondo.server.command.cluster;
 
-import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.membership.gossip.Affiliation;
 import dev.rondo.cluster.membership.gossip.LeaseShare;
@@ -9,6 +8,7 @@ import dev.rondo.cluster.membership.gossip.MemberState;
 import dev.rondo.cluster.membership.gossip.MembershipView.Status;
 import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.cluster.placement.ring.Ring.SlotRange;
+import dev.rondo.cluster.upgrade.ClusterVersion;
 import dev.rondo.server.command.cluster.ClusterReport.KnownNode;
 import java.util.ArrayList;
 import java.util.HashMap;

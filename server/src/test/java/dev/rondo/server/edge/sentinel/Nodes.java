@@ -1,12 +1,12 @@
 package dev.rondo.server.edge.sentinel;
 
-import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.membership.gossip.Affiliation;
 import dev.rondo.cluster.membership.gossip.LeaseShare;
 import dev.rondo.cluster.membership.gossip.Member;
 import dev.rondo.cluster.membership.gossip.MemberState;
 import dev.rondo.cluster.network.transport.NodeAddress;
+import dev.rondo.cluster.upgrade.ClusterVersion;
 import java.util.Arrays;
 import java.util.List;
 

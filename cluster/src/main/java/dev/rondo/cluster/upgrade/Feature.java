@@ -1,4 +1,4 @@
-package dev.rondo.cluster;
+package dev.rondo.cluster.upgrade;
 
 /**
  * Something that the previous release cannot read: a message, a field or a stored form. A node uses

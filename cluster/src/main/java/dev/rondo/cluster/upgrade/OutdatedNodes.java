@@ -1,6 +1,5 @@
-package dev.rondo.cluster.membership.gossip;
+package dev.rondo.cluster.upgrade;
 
-import dev.rondo.cluster.ClusterVersion;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.network.transport.NodeAddress;
 import java.util.Map;
@@ -14,14 +13,23 @@ import org.slf4j.LoggerFactory;
  * release after the upgrade is complete. Their reports are ignored, and they get no heartbeats, so
  * each side treats the other as unreachable. Changed by one thread at a time, and read by any.
  */
-final class OutdatedNodes {
+public final class OutdatedNodes {
   private static final Logger LOG = LoggerFactory.getLogger(OutdatedNodes.class);
+
+  /** What a node reports about itself. */
+  public interface Node {
+    NodeId id();
+
+    NodeAddress busAddress();
+
+    int protocolVersion();
+  }
 
   private final Map<NodeId, NodeAddress> addresses = new ConcurrentHashMap<>();
   private final int maxNodes;
   private final IntSupplier clusterVersion;
 
-  OutdatedNodes(int maxNodes, IntSupplier clusterVersion) {
+  public OutdatedNodes(int maxNodes, IntSupplier clusterVersion) {
     this.clusterVersion = clusterVersion;
     this.maxNodes = maxNodes;
   }
@@ -30,7 +38,7 @@ final class OutdatedNodes {
    * Whether a report may be used. Only a node's own word changes whether it is refused: others may
    * still spread what it reported before an upgrade.
    */
-  boolean admits(NodeId from, Member member) {
+  public boolean admits(NodeId from, Node member) {
     boolean isOutdated = member.protocolVersion() < lowestVersion();
     if (member.id().equals(from) && isOutdated) {
       refuse(member);
@@ -42,7 +50,7 @@ final class OutdatedNodes {
   }
 
   /** Refuses a node if the report of its present run is too old. */
-  void refuseIfOutdated(Member member) {
+  public void refuseIfOutdated(Node member) {
     if (member.protocolVersion() < lowestVersion()) {
       refuse(member);
     }
@@ -52,7 +60,7 @@ final class OutdatedNodes {
     return Math.max(ClusterVersion.PREVIOUS, clusterVersion.getAsInt());
   }
 
-  private void refuse(Member member) {
+  private void refuse(Node member) {
     if (addresses.size() < maxNodes && addresses.put(member.id(), member.busAddress()) == null) {
       LOG.error(
           "refused node {} at {}: it speaks protocol version {}, and this node needs {} at least. {}",
@@ -67,11 +75,11 @@ final class OutdatedNodes {
     }
   }
 
-  boolean contains(NodeId node) {
+  public boolean contains(NodeId node) {
     return addresses.containsKey(node);
   }
 
-  boolean isAt(NodeAddress address) {
+  public boolean isAt(NodeAddress address) {
     return addresses.containsValue(address);
   }
 }

@@ -1,4 +1,4 @@
-package dev.rondo.cluster;
+package dev.rondo.cluster.upgrade;
 
 /**
  * The versions of the protocol between nodes. Each node reports the one that it speaks. The ring
