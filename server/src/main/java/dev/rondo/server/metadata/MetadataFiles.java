@@ -7,23 +7,15 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/**
- * Keeps the metadata in the file {@code METADATA}. Files in a {@link LegacyFormat} are merged in at
- * the start, and deleted at the next change.
- */
+/** Keeps the metadata in the file {@code METADATA}. */
 public final class MetadataFiles implements Metadata.Disk {
   private static final String NAME = "METADATA";
 
   private final Path directory;
   private final Inventory inventory;
-
-  /** The files in a legacy format that exist. */
-  private final List<Path> legacy = new ArrayList<>();
 
   public MetadataFiles(Path directory) {
     this.directory = directory;
@@ -32,23 +24,15 @@ public final class MetadataFiles implements Metadata.Disk {
 
   @Override
   public Items load() {
-    Items own = read(NAME, MetadataCodec::decode).orElse(Items.EMPTY);
-    for (LegacyFormat format : LegacyFormat.values()) {
-      Optional<Items> old = read(format.name(), format::decode);
-      if (old.isPresent()) {
-        own = own.merge(old.get());
-        legacy.add(directory.resolve(format.name()));
-      }
-    }
-    return own;
+    return read(NAME, MetadataCodec::decode).orElse(Items.EMPTY);
   }
 
-  private Optional<Items> read(String name, Function<byte[], Items> decoder) {
+  /** Decodes a file of the directory; empty if there is none. */
+  Optional<Items> read(String name, Function<byte[], Items> decoder) {
     Path file = directory.resolve(name);
     if (Files.notExists(file)) {
       return Optional.empty();
     }
-    inventory.add(file);
     try {
       return Optional.of(decoder.apply(Files.readAllBytes(file)));
     } catch (IOException e) {
@@ -66,8 +50,7 @@ public final class MetadataFiles implements Metadata.Disk {
       // private, because of password hashes and secret settings
       DurableFiles.writePrivately(directory.resolve(NAME), MetadataCodec.encode(items));
       inventory.add(directory.resolve(NAME));
-      inventory.delete(legacy);
-      legacy.clear();
+
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write the metadata in " + directory, e);
     }

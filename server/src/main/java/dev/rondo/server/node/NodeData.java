@@ -13,6 +13,7 @@ import dev.rondo.server.config.ThreadPlan;
 import dev.rondo.server.keyspace.expiry.ExpiredKeys;
 import dev.rondo.server.metadata.Metadata;
 import dev.rondo.server.metadata.MetadataFiles;
+import dev.rondo.server.metadata.MetadataMigration;
 import dev.rondo.server.process.Resources;
 import dev.rondo.server.process.WholeFile;
 import dev.rondo.storage.engine.CacheWarmer;
@@ -64,6 +65,7 @@ record NodeData(
             new ClockPruning(
                 config.get(ClusterSettings.CLOCK_MAX_ACTORS),
                 config.get(ClusterSettings.CLOCK_PRUNE_AGE) * 1000L));
+    MetadataMigration.run(config.get(StorageSettings.DIR));
     MetadataFiles files = new MetadataFiles(config.get(StorageSettings.DIR));
     Metadata metadata = new Metadata(files, replica::nextHybridTime, store.actor());
     Libraries libraries = new Libraries(metadata);

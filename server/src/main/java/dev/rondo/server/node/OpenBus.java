@@ -9,7 +9,7 @@ import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.config.TlsSettings;
 import dev.rondo.server.edge.net.NodeAddresses;
 import dev.rondo.server.metadata.Item;
-import dev.rondo.server.metadata.MetadataFiles;
+import dev.rondo.server.metadata.MetadataMigration;
 import dev.rondo.server.metadata.Namespace;
 import java.net.BindException;
 
@@ -37,8 +37,7 @@ final class OpenBus {
       throw needsSecret("clients need a certificate");
     }
     Item stored =
-        new MetadataFiles(config.get(StorageSettings.DIR))
-            .load()
+        MetadataMigration.preview(config.get(StorageSettings.DIR))
             .in(Namespace.USERS)
             .get(User.DEFAULT);
     if (UsersConfig.restrictsDefault(config, stored == null ? null : stored.text())) {

@@ -61,21 +61,23 @@ final class MetadataFilesTest {
         assertThat(node.send("AUTH shop p\u00e4$$", "GET other")).startsWith("+OK\n-NOPERM");
         assertThat(node.send("AUTH shop first")).startsWith("-WRONGPASS");
         assertThat(node.send("AUTH former first")).startsWith("-WRONGPASS");
-        LocalNode.await().until(() -> Files.notExists(data.resolve("USERS")));
+        assertThat(data.resolve("USERS")).doesNotExist();
       }
     }
   }
 
   @Test
-  void firstChangeReplacesTheLegacyFiles() throws IOException {
-    install(directory);
-    Metadata upgraded = new Metadata(new MetadataFiles(directory), () -> 5, 1);
-    upgraded.put(Namespace.USERS, "later", "off");
-    upgraded.save();
+  void migrationReplacesTheLegacyFilesAlsoIfItIsRepeated() throws IOException {
+    for (int run = 0; run < 2; run++) {
+      install(directory); // as after a crash before they were deleted
+      Items expected = MetadataMigration.preview(directory);
 
-    assertThat(directory.resolve("USERS")).doesNotExist();
-    assertThat(new MetadataFiles(directory).load().in(Namespace.USERS))
-        .containsOnlyKeys("former", "shop", "later");
+      MetadataMigration.run(directory);
+
+      assertThat(directory.resolve("USERS")).doesNotExist();
+      assertThat(new MetadataFiles(directory).load()).isEqualTo(expected);
+      assertThat(expected.in(Namespace.USERS)).containsOnlyKeys("former", "shop");
+    }
   }
 
   @Test

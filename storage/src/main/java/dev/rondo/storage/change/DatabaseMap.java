@@ -206,9 +206,7 @@ public final class DatabaseMap {
         .array();
   }
 
-  /**
-   * Encodes the map in the form that release 0.1.0 reads. That release purges retained databases.
-   */
+  /** Encodes the part of the map that ends each of its encodings. */
   public byte[] encodeWithoutRetention() {
     int version = hidden < 0 ? VERSION_WITHOUT_HIDDEN : VERSION;
     ByteBuffer out = ByteBuffer.allocate(lengthOf(version, physical.length));

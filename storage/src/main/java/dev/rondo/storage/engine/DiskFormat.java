@@ -2,6 +2,7 @@ package dev.rondo.storage.engine;
 
 import dev.rondo.storage.table.MetaRows;
 import dev.rondo.storage.table.Table;
+import dev.rondo.storage.table.TableMigration;
 
 /**
  * The on-disk format that a store may write. It is that of the previous release until {@link
@@ -11,20 +12,16 @@ import dev.rondo.storage.table.Table;
 final class DiskFormat {
   private final Table table;
   private final FormatFile file;
-  private final int found;
+
   private volatile int number;
 
-  /** Refuses a newer format, and raises an older one to that of the previous release. */
+  /** Refuses a newer format, and migrates an older one to that of the previous release. */
   DiskFormat(Table table, FormatFile file) {
     this.table = table;
     this.file = file;
-    this.found = MetaRows.readFormat(table);
+    int found = MetaRows.readFormat(table);
+    TableMigration.run(table, found);
     raiseTo(Math.max(found, MetaRows.PREVIOUS_FORMAT));
-  }
-
-  /** The format that the table had when it was opened. */
-  int found() {
-    return found;
   }
 
   /** Whether the store may write what the previous release cannot read. */

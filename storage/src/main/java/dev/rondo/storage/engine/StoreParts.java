@@ -291,9 +291,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
     MetaRows.takeLeaves(table, leaves);
     long opens = MetaRows.countOpen(table);
     table.flush();
-    if (format.found() == MetaRows.FIRST_FORMAT) {
-      MetaRows.estimateBytes(table, counts);
-    }
+
     return opens;
   }
 

@@ -21,12 +21,7 @@ public final class MetaRows {
   /** The format of the previous release, which a store keeps while a rollback is possible. */
   public static final int PREVIOUS_FORMAT = 12;
 
-  /** What the first release wrote. */
-  public static final int FIRST_FORMAT = 1;
-
   public static final byte[] DATABASES = "databases".getBytes(StandardCharsets.US_ASCII);
-
-  private static final byte[] RETAINED = "retained".getBytes(StandardCharsets.US_ASCII);
 
   public static final byte[] LAST_MOVE = "moved".getBytes(StandardCharsets.US_ASCII);
   public static final byte[] LOST = "lost".getBytes(StandardCharsets.US_ASCII);
@@ -203,35 +198,11 @@ public final class MetaRows {
     if (stored == null) {
       return DatabaseMap.initial(databases);
     }
-    byte[] retained = table.get(Family.META, RETAINED);
-    DatabaseMap map = DatabaseMap.decode(retained == null ? stored : retained);
-    // release 0.1.0 changes the map, and does not know the other row
-    boolean isCurrent = Arrays.equals(map.encodeWithoutRetention(), stored);
-    return (isCurrent ? map : DatabaseMap.decode(stored)).resized(databases);
+    return DatabaseMap.decode(stored).resized(databases);
   }
 
   static void putDatabases(DatabaseMap map, Table.Batch into) {
-    into.put(Family.META, DATABASES, map.encodeWithoutRetention());
-    if (map.retention().isEmpty()) {
-      into.delete(Family.META, RETAINED);
-    } else {
-      into.put(Family.META, RETAINED, map.encode());
-    }
-  }
-
-  /**
-   * Estimates the size of databases in a store of format 1, which did not count it: by their share
-   * of the rows.
-   */
-  public static void estimateBytes(Table table, RowCounts counts) {
-    long all = counts.all().stream().mapToLong(RowCounts.Of::rows).sum();
-    long bytes = table.rawBytes(Family.ROWS) + table.rawBytes(Family.PAGES);
-    for (RowCounts.Of each : counts.all()) {
-      if (each.rows() > 0) {
-        long share = (long) ((double) bytes * each.rows() / all);
-        counts.set(each.id(), each.rows(), each.live(), each.expiring(), share);
-      }
-    }
+    into.put(Family.META, DATABASES, map.encode());
   }
 
   public static void readCounts(Table table, RowCounts into) {

@@ -17,15 +17,18 @@ import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.store.StoreTransaction;
 import dev.rondo.storage.table.Family;
 import dev.rondo.storage.table.MetaRows;
+import dev.rondo.storage.table.TableMigration;
 import dev.rondo.storage.version.HybridClock;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RetainedDatabasesTest {
   private static final long RETENTION_MILLIS = 60_000;
@@ -161,20 +164,22 @@ class RetainedDatabasesTest {
     assertThat(store.table().rows(Family.ROWS)).isZero();
   }
 
-  @Test
-  void theTableHasAMapThatThePreviousReleaseReadsAndMayChange() {
-    store.set("old", "v");
-    flush(0);
-    store.writeTable();
-    byte[] stored = Objects.requireNonNull(store.table().get(Family.META, MetaRows.DATABASES));
-    DatabaseMap older = DatabaseMap.decode(stored);
-    assertThat(stored[0]).isEqualTo((byte) 3);
-    assertThat(older.purgeable().stream()).containsExactly(0);
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void secondMapOfEarlierReleasesCountsUnlessTheFirstHasChanged(boolean isChanged) {
+    Retention retention = Retention.NONE.covering(0, 0x11, 0x22).with(new Flushed(0x11, 0, 0));
+    DatabaseMap map = DatabaseMap.initial(16).flush(0, 16).with(retention);
+    DatabaseMap first = DatabaseMap.decode(map.encodeWithoutRetention());
+    byte[] stored = (isChanged ? first.purged(first.purgeable()) : first).encode();
+    byte[] second = "retained".getBytes(StandardCharsets.US_ASCII);
+    store.table().put(Family.META, MetaRows.DATABASES, stored);
+    store.table().put(Family.META, second, map.encode());
 
-    byte[] purged = older.purged(older.purgeable()).encode();
-    store.table().write(batch -> batch.put(Family.META, MetaRows.DATABASES, purged));
+    TableMigration.run(store.table(), MetaRows.FORMAT);
 
-    assertThat(MetaRows.readDatabases(store.table(), 16).retention()).isEqualTo(Retention.NONE);
+    assertThat(store.table().get(Family.META, second)).isNull();
+    assertThat(MetaRows.readDatabases(store.table(), 16).retention())
+        .isEqualTo(isChanged ? Retention.NONE : retention);
   }
 
   @Test
