@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.network.transport.FlushMessages;
+import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.storage.key.Key;
@@ -215,6 +216,38 @@ final class FlushSimulationTest {
       assertThat(scene.ask(scene.a, "FLUSHALL")).startsWith("CLUSTERDOWN");
 
       assertThat(scene.survivors()).isEqualTo(KEYS);
+    });
+  }
+
+  /** A node that an acknowledged flush has left out could copy rows from before it. */
+  @Test
+  void flushThatOverlapsTheBeginningOfAJoinIncludesTheNewNodeOrFails() {
+    play(scene -> {
+      SimMember joining = scene.cluster.add();
+      Set<Long> applied = new HashSet<>();
+      Set<Long> reachedIt = new HashSet<>();
+      Set<Long> leftItOut = new HashSet<>();
+      scene.cluster.network.setQuality(
+          new LinkQuality(Duration.ofMillis(20), Duration.ofMillis(40), 0, 0));
+      scene.cluster.network.addTap((_, to, _, message) -> {
+        if (message instanceof FlushMessages.ApplyFlush apply) {
+          (to.equals(joining.machine.address()) ? reachedIt : applied).add(apply.flush());
+        } else if (message instanceof FlushMessages.EndFlush end
+            && applied.contains(end.flush())
+            && !reachedIt.contains(end.flush())
+            && scene.a.node().topology().contains(joining.id())) {
+          leftItOut.add(end.flush());
+        }
+      });
+      joining.start();
+
+      for (int i = 0; i < 100 && reachedIt.isEmpty(); i++) {
+        scene.ask(scene.a, "FLUSHALL");
+      }
+
+      assertThat(reachedIt).isNotEmpty();
+      assertThat(leftItOut).isEmpty();
+      assertThat(scene.survivors()).isEmpty();
     });
   }
 }

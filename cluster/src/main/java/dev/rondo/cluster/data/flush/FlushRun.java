@@ -14,6 +14,7 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -80,12 +81,21 @@ final class FlushRun {
         id -> new HoldForFlush(id, number),
         answers -> {
           // after the deadline, one hold may have run out before another began
-          if (answers.failures().isEmpty() && peers.timers().nowNanos() - deadlineNanos < 0) {
-            apply(latestOf(answers.values().values()));
-          } else {
-            abort(answers.failures().keySet().stream().findFirst().orElse(peers.state().self()));
-          }
+          boolean isLate = peers.timers().nowNanos() - deadlineNanos >= 0;
+          answers.failures().keySet().stream()
+              .findFirst()
+              .or(this::newcomer)
+              .or(() -> isLate ? Optional.of(peers.state().self()) : Optional.empty())
+              .ifPresentOrElse(this::abort, () -> apply(latestOf(answers.values().values())));
         });
+  }
+
+  /**
+   * A node whose join has begun since this attempt did. It may copy rows from members that have not
+   * applied the flush, but only after this node has received its plan.
+   */
+  private Optional<NodeId> newcomer() {
+    return peers.members().get().stream().filter(node -> !members.contains(node)).findFirst();
   }
 
   private long latestOf(Collection<FlushState> states) {
@@ -104,7 +114,14 @@ final class FlushRun {
   private void apply(long time) {
     List<NodeId> others = members.stream().filter(node -> !isSelf(node)).toList();
     List<NodeId> own = members.stream().filter(this::isSelf).toList();
-    applyAt(others, time, () -> applyAt(own, time, () -> end(() -> done.success(Done.DONE))));
+    applyAt(others, time, () -> applyAt(own, time, this::finish));
+  }
+
+  private void finish() {
+    newcomer()
+        .ifPresentOrElse(
+            node -> done.failure(FlushMember.unconfirmed(node, "it has begun to join")),
+            () -> end(() -> done.success(Done.DONE)));
   }
 
   private void applyAt(List<NodeId> nodes, long time, Runnable next) {
