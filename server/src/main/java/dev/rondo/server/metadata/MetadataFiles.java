@@ -24,6 +24,14 @@ public final class MetadataFiles implements Metadata.Disk {
 
   @Override
   public Items load() {
+    if (Files.exists(directory.resolve(NAME))) {
+      inventory.add(directory.resolve(NAME)); // a crash may have interrupted the first save
+    }
+    return stored();
+  }
+
+  /** Reads the file, and changes nothing. */
+  Items stored() {
     return read(NAME, MetadataCodec::decode).orElse(Items.EMPTY);
   }
 

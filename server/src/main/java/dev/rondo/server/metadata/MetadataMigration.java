@@ -17,7 +17,7 @@ public final class MetadataMigration {
     MetadataFiles files = new MetadataFiles(directory);
     return Stream.of(LegacyFormat.values())
         .flatMap(format -> files.read(format.name(), format::decode).stream())
-        .reduce(files.load(), Items::merge);
+        .reduce(files.stored(), Items::merge);
   }
 
   /** Migrates a locked data directory. Merging is idempotent, so a crash only repeats it. */

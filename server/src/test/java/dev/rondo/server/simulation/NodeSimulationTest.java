@@ -331,6 +331,7 @@ final class NodeSimulationTest {
         simulation -> {
           int size = simulation.schedule().variant("nodes", List.of(3, 4, 5));
           SimCluster cluster = SimCluster.of(simulation, size).seeds(2).fixedShares().build();
+          cluster.needsSeedMajority = false;
           cluster.network.isolate(List.of(cluster.member(0).machine));
           cluster.members.forEach(SimMember::start);
           simulation.runUntil(
@@ -341,6 +342,8 @@ final class NodeSimulationTest {
               new Workload(List.of(Kind.SET), SimClient.keys("k", 20), SimClient.thinking(20));
           Workload.start(cluster, Collections.nCopies(3, workload), Duration.ofSeconds(3));
           simulation.runFor(Duration.ofSeconds(3));
+          cluster.endFaults();
+          cluster.merge(cluster.member(0), cluster.member(1));
           cluster.heal();
           cluster.history.checkAllAnswered();
           cluster.history.checkNothingIsLost(cluster);

@@ -14,7 +14,7 @@ import java.util.function.Function;
 
 /**
  * A chunk of rows as bytes: each is a {@link KeyedRow}, with the entry as {@link EntryCodec} writes
- * it. A pull may also request versions alone.
+ * it.
  */
 final class RowChunk {
   /** About how long a chunk gets: a few milliseconds of work on each side. */
