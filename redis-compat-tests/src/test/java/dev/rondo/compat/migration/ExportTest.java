@@ -121,7 +121,6 @@ class ExportTest {
         .allMatch(result -> result.exitCode() == 2 && result.output().contains("--mirror needs"));
   }
 
-  /** CONFIG GET does not show the n after A, so that value must not be written back. */
   @ParameterizedTest
   @ValueSource(strings = {"Egxn", "AEn"})
   void changesAreFollowedWhileTheApplicationKeepsItsEvents(String letters) throws Exception {
@@ -133,6 +132,7 @@ class ExportTest {
       run(application, "SUBSCRIBE __keyevent@0__:new");
       try (RunningCopy copy =
           RunningCopy.following(directory, "export", url(redis), "--port", "" + rondo.port())) {
+        assertThat(events(here)).isEqualTo(before);
         run(here, "RENAME old during");
         assertThat(application.read().encode()).contains("during");
         RedisDeployment.awaitReply(redis, "EXISTS during", ":1");
@@ -153,7 +153,7 @@ class ExportTest {
             RunningCopy.following(directory, "export", url(redis), "--port", "" + rondo.port())) {
       run(here, "CONFIG SET " + EVENTS + " " + events(here) + "E");
       assertThat(copy.pressEnter()).as(copy::output).isZero();
-      assertThat(events(here)).isEqualTo("AKE");
+      assertThat(events(here)).isEqualTo("E");
     }
   }
 

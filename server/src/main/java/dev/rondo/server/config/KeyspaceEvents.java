@@ -1,6 +1,7 @@
 package dev.rondo.server.config;
 
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -44,7 +45,7 @@ public record KeyspaceEvents(Set<EventClass> classes) {
   private static final Set<EventClass> ALL =
       Set.copyOf(EnumSet.range(EventClass.GENERIC, EventClass.MODULE));
 
-  static final KeyspaceEvents NONE = new KeyspaceEvents(Set.of());
+  public static final KeyspaceEvents NONE = new KeyspaceEvents(Set.of());
 
   public KeyspaceEvents {
     classes = Set.copyOf(classes);
@@ -85,6 +86,31 @@ public record KeyspaceEvents(Set<EventClass> classes) {
           return "letters of Ag$lshzxeKEtmdnoc, or \"\"";
         }
       };
+
+  /**
+   * Parses letters.
+   *
+   * @throws IllegalArgumentException if one is unknown
+   */
+  public static KeyspaceEvents of(String letters) {
+    try {
+      return TYPE.parse(List.of(letters), NONE);
+    } catch (InvalidSettingException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+  }
+
+  /** The classes of both. */
+  public KeyspaceEvents and(KeyspaceEvents other) {
+    Set<EventClass> both = new HashSet<>(classes);
+    both.addAll(other.classes);
+    return new KeyspaceEvents(both);
+  }
+
+  /** The letters, as CONFIG GET shows them. */
+  public String letters() {
+    return TYPE.format(this);
+  }
 
   private static Set<EventClass> classesOf(char letter) throws InvalidSettingException {
     if (letter == 'A') {

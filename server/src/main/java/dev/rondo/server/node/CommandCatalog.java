@@ -30,6 +30,7 @@ import dev.rondo.server.command.bitmaps.BitmapCommands;
 import dev.rondo.server.command.cluster.ClusterCommands;
 import dev.rondo.server.command.cluster.RebalanceCommands;
 import dev.rondo.server.command.cluster.SlotsView;
+import dev.rondo.server.command.connection.ClientEvents;
 import dev.rondo.server.command.connection.ConnectionCommands;
 import dev.rondo.server.command.connection.Handoffs;
 import dev.rondo.server.command.consistency.ConsistencyCommands;
@@ -142,11 +143,13 @@ final class CommandCatalog {
         new MigrateCommand(new CommandSender(base.loops())).rows());
   }
 
-  /** Clients take an unknown subcommand as a sign that the server sends no notifications. */
-  private CommandSpec[] handoffs() {
+  private CommandSpec[] ownClientCommands() {
+    CommandSpec events =
+        new ClientEvents(config, clients.sessions(), others.notifications()::choose).row();
+    // clients take an unknown subcommand as a sign that the server sends no notifications
     return config.get(FailoverSettings.HANDOFF_ADDRESS).isEmpty()
-        ? new CommandSpec[0]
-        : new CommandSpec[] {Handoffs.row()};
+        ? new CommandSpec[] {events}
+        : new CommandSpec[] {events, Handoffs.row()};
   }
 
   private Stream<List<CommandSpec>> clientCommands() {
@@ -163,7 +166,7 @@ final class CommandCatalog {
                 clients.pause(),
                 clients.blocked()::unblock,
                 clock)
-            .rows(handoffs()),
+            .rows(ownClientCommands()),
         new PubSubCommands(
                 clients.subscriptions(),
                 others.broadcast(),

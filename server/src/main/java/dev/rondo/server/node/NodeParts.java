@@ -20,7 +20,6 @@ import dev.rondo.server.command.scripting.runtime.ScriptCache;
 import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.EvictionSettings;
-import dev.rondo.server.config.MonitoringSettings;
 import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.keyspace.events.KeyspaceNotifications;
@@ -128,8 +127,7 @@ record NodeParts(
 
   private void listenToKeys() {
     KeyspaceNotifications notifications = others.notifications();
-    notifications.choose(base.config().get(MonitoringSettings.NOTIFY_KEYSPACE_EVENTS));
-    base.config().onChange(MonitoringSettings.NOTIFY_KEYSPACE_EVENTS, notifications::choose);
+
     PutListener local =
         PutListener.both(bigKeys, PutListener.both(clients.blocked(), clients.tracked()));
     base.replica().listener(others.withRemoteClients(local));

@@ -2,15 +2,19 @@ package dev.rondo.server.session;
 
 import java.time.InstantSource;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** All connected clients. Thread-safe. */
 public final class Sessions {
   private final ConcurrentMap<Long, Session> byId = new ConcurrentHashMap<>();
+  private final List<Consumer<Session>> listeners = new CopyOnWriteArrayList<>();
   private final AtomicLong lastId = new AtomicLong();
   private final AtomicInteger connected = new AtomicInteger();
 
@@ -53,6 +57,12 @@ public final class Sessions {
 
   public void remove(Session session) {
     byId.remove(session.id());
+    listeners.forEach(listener -> listener.accept(session));
+  }
+
+  /** Adds a listener that receives each removed session, on that session's event loop. */
+  public void afterRemoval(Consumer<Session> listener) {
+    listeners.add(listener);
   }
 
   public @Nullable Session find(long id) {

@@ -4,10 +4,9 @@ import dev.rondo.server.json.Json;
 import dev.rondo.server.redis.rdb.DumpWriter;
 import dev.rondo.server.redis.rdb.TargetServer;
 import dev.rondo.server.redis.reply.ServerAddress;
-import dev.rondo.server.redis.reply.ServerErrorException;
+import dev.rondo.server.tools.migration.AddedEvents;
 import dev.rondo.server.tools.migration.DumpExport;
 import dev.rondo.server.tools.migration.Endpoint;
-import dev.rondo.server.tools.migration.EventSetting;
 import dev.rondo.server.tools.migration.ExtraKeys;
 import dev.rondo.server.tools.migration.Migration;
 import dev.rondo.server.tools.restore.OpenBackup;
@@ -34,8 +33,7 @@ import picocli.CommandLine.Spec;
       "Copies all data from Rondo to Redis or Valkey, or to a dump file.",
       "A target server must be Redis 4.0 or newer, or Valkey. The command keeps copying changes"
           + " until you press Enter. To resume an interrupted export, run the same command again.",
-      "While it reads from running nodes, the command adds the letters that it needs to"
-          + " notify-keyspace-events.",
+      "While it reads from running nodes, they publish more keyspace events.",
       "If TARGET is a file name, the command writes a dump that Redis can load. The"
           + " data comes from the running nodes or from a backup."
     },
@@ -105,10 +103,10 @@ final class ExportCommand implements Callable<Integer> {
     ServerAddress source = node.server(MigrationOptions.TIMEOUT);
     Migration migration =
         Migration.between(Endpoint.at(source), redis.endpoint(url, environment), choices);
-    try (EventSetting events = new EventSetting(source, this::warn)) {
+    try (AddedEvents events = new AddedEvents()) {
       try {
-        events.add("A");
-      } catch (ServerErrorException e) {
+        events.addAll(liveNodes());
+      } catch (IOException e) {
         // the comparison of all keys at the cutover needs no events
         warn("keyspace events cannot be enabled: " + e.getMessage());
       }
@@ -143,9 +141,7 @@ final class ExportCommand implements Callable<Integer> {
           fraction -> display.show("exporting", fraction, file.keys() + " keys", "");
       if (!backups.isGiven()) {
         ServerAddress source = node.server(MigrationOptions.TIMEOUT);
-        try (EventSetting events = new EventSetting(source, this::warn)) {
-          new DumpExport(source, this::liveNodes, choices, file).run(events, progress);
-        }
+        new DumpExport(source, this::liveNodes, choices, file).run(progress);
       } else {
         try (OpenBackup backup = backups.open(spec.commandLine().getErr())) {
           BackupDump.write(backup, choices.selection(), file, progress);

@@ -56,17 +56,15 @@ public final class DumpExport {
    * Adds everything to the file. A key that exists throughout is written with one of the values
    * that it had meanwhile, and if it was renamed, under at least one of its names.
    *
-   * @param events the setting of the source
    * @param progress receives the fraction that is done
    */
-  public void run(EventSetting events, DoubleConsumer progress)
-      throws IOException, InterruptedException {
+  public void run(DoubleConsumer progress) throws IOException, InterruptedException {
     try (Server server = Server.open(address)) {
       // only Rondo's SCAN never returns a key twice
       if (!server.info().isRondo()) {
         throw new IOException(address + " is not Rondo: use redis-cli --rdb");
       }
-      events.add(Renames.EVENT_CLASS);
+
       file.functions(server.connection(0, 0).call("FUNCTION", "DUMP").bytes());
       while (true) {
         long keysBefore = file.keys();
@@ -74,7 +72,7 @@ public final class DumpExport {
           renames.subscribe();
           scan(server, renames, progress);
           writeRenamed(server, renames);
-          renames.requireEvents(server.connection(0, 0));
+
           return;
         } catch (IOException e) {
           // events may have been lost, so the next attempt scans all names again

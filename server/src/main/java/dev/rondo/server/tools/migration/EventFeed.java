@@ -5,6 +5,7 @@ import dev.rondo.server.redis.reply.ServerErrorException;
 import dev.rondo.server.tools.client.RedisConnection;
 import dev.rondo.server.tools.client.ServerInfo;
 import java.io.IOException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Rondo. Not everything has an event, such as FLUSHALL, and events may be lost.
  */
 final class EventFeed implements ChangeFeed {
+  private static final String SETTING = "notify-keyspace-events";
+
   private final ServerAddress server;
   private final DirtyKeys changes;
   private volatile String refusal = "";
@@ -48,16 +51,25 @@ final class EventFeed implements ChangeFeed {
   private static String settingOf(RedisConnection connection) throws IOException {
     String setting;
     try {
-      setting = EventSetting.read(connection);
+      setting =
+          Objects.toString(connection.call("CONFIG", "GET", SETTING).fields().get(SETTING), "");
     } catch (ServerErrorException managed) {
       // the service may still send events
       return "";
     }
-    String lacking = EventSetting.lacking(setting, "A");
-    if (!lacking.isEmpty()) {
-      throw new IOException("notify-keyspace-events lacks the letters " + lacking);
+    if (!lacking(setting).isEmpty() && ServerInfo.ask(connection).isRondo()) {
+      setting = AddedEvents.add(connection, ""); // an export adds letters to the setting's
+    }
+    if (!lacking(setting).isEmpty()) {
+      throw new IOException(SETTING + " lacks the letters " + lacking(setting));
     }
     return setting;
+  }
+
+  /** The letters that a setting lacks to publish all events on either kind of channel. */
+  private static String lacking(String setting) {
+    return (setting.contains("K") || setting.contains("E") ? "" : "K")
+        + (setting.contains("A") ? "" : "A");
   }
 
   @Override

@@ -1,7 +1,6 @@
 package dev.rondo.server.tools.migration;
 
 import dev.rondo.server.redis.reply.ServerAddress;
-import dev.rondo.server.redis.reply.ServerErrorException;
 import dev.rondo.server.tools.client.RedisConnection;
 import dev.rondo.storage.key.Key;
 import java.io.Closeable;
@@ -18,8 +17,6 @@ import java.util.Set;
  * or the connection breaks. Not thread-safe.
  */
 final class Renames implements Closeable {
-  /** The letter of RENAME and MOVE in {@code notify-keyspace-events}. */
-  static final String EVENT_CLASS = "g";
 
   private static final Set<String> EVENTS = Set.of("rename_to", "move_to");
   private static final String PAUSE_MILLIS = "250";
@@ -27,7 +24,6 @@ final class Renames implements Closeable {
   private final List<ServerAddress> nodes;
   private final List<RedisConnection> subscribers = new ArrayList<>();
   private final Set<Key> names = new LinkedHashSet<>();
-  private String pattern = "";
 
   Renames(List<ServerAddress> nodes) {
     this.nodes = nodes;
@@ -37,8 +33,8 @@ final class Renames implements Closeable {
     for (ServerAddress node : nodes) {
       RedisConnection connection = RedisConnection.openAndPing(node);
       subscribers.add(connection);
-      pattern = EventMessage.pattern(EventSetting.read(connection), "*_to");
-      connection.call("PSUBSCRIBE", pattern);
+      connection.call(
+          "PSUBSCRIBE", EventMessage.pattern(AddedEvents.add(connection, "gE"), "*_to"));
     }
   }
 
@@ -69,16 +65,6 @@ final class Renames implements Closeable {
       try (RedisConnection connection = RedisConnection.openAndPing(node)) {
         connection.call("CLIENT", "PAUSE", PAUSE_MILLIS, "WRITE");
       }
-    }
-  }
-
-  /** Fails if the events were turned off, for example by another export that has ended. */
-  void requireEvents(RedisConnection connection) throws IOException {
-    String setting = EventSetting.read(connection);
-    if (!EventSetting.lacking(setting, EVENT_CLASS).isEmpty()
-        || !setting.contains(pattern.startsWith("__keyevent") ? "E" : "K")) {
-      throw ServerErrorException.permanent(
-          "notify-keyspace-events was changed during the export: run the command again");
     }
   }
 
