@@ -80,7 +80,7 @@ class ExportTest {
         RawClient there = redis.connect()) {
       run(here, "SET live new");
       run(there, "MSET live old loggedOut v", "SELECT 4", "SET emptied v", "SELECT 0");
-      assertThat(export(url(redis), "--json").output()).contains("3 keys already: --mirror");
+      assertThat(export(url(redis), "--json").output()).contains("3 keys already", "--mirror");
 
       Program.Result replaced = export(url(redis), "--replace");
       assertThat(replaced.exitCode()).as(replaced.output()).isEqualTo(1);
@@ -111,6 +111,33 @@ class ExportTest {
           .contains("\"extra\":1");
       assertThat(export(url(redis), "--mirror" + selection).exitCode()).isZero();
       assertThat(keys(redis)).containsExactlyInAnyOrder("0/s:other", "3/cart", "3/s:live");
+    }
+  }
+
+  @Test
+  void mirrorOfAnEmptyNodeOrOfRedisDeletesNothing() {
+    try (RedisProcess redis = RedisProcess.start();
+        RedisProcess other = RedisProcess.start();
+        RawClient there = redis.connect();
+        RawClient elsewhere = other.connect()) {
+      run(there, "SET session v");
+      run(elsewhere, "SET foreign v");
+
+      Program.Result empty = export(url(redis), "--mirror");
+      Program.Result foreign =
+          RondoProcess.command(
+              RunningCopy.LIMIT,
+              "export",
+              url(redis),
+              "--once",
+              "--mirror",
+              "--port",
+              "" + other.port());
+
+      assertThat(empty.output()).contains("has no keys");
+      assertThat(foreign.output()).contains("is not Rondo");
+      assertThat(List.of(empty, foreign)).allMatch(result -> result.exitCode() == 1);
+      assertThat(keys(redis)).containsExactly("0/session");
     }
   }
 

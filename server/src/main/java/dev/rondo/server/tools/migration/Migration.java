@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -76,7 +77,11 @@ public final class Migration {
       }
       List<RoleWatch> masters = migration.watch(source, from);
       migration.targetMasters.addAll(migration.watch(target, to));
-      migration.requireDatabases(from.sizes(options.selection()::readsDatabase).keySet(), to);
+      Map<Integer, Long> sizes = from.sizes(options.selection()::readsDatabase);
+      migration.requireDatabases(sizes.keySet(), to);
+      if (options.extraKeys() == ExtraKeys.DELETE) {
+        requireSourceOfMirror(source, info, sizes);
+      }
       boolean isEmpty =
           migration.prepare(
               to, source.toString(), info.replicationId(), info.text("master_replid2"));
@@ -114,6 +119,18 @@ public final class Migration {
       migration.description = "%s to %s (%s)".formatted(path, target, to.info().product());
     }
     return migration;
+  }
+
+  /** A forgotten or mistyped address must not empty the target. */
+  private static void requireSourceOfMirror(
+      Endpoint source, ServerInfo info, Map<Integer, Long> sizes) throws IOException {
+    if (!info.isRondo() || sizes.values().stream().allMatch(keys -> keys == 0)) {
+      throw new IOException(
+          "%s %s, and --mirror would delete the keys of the target: check --host and --port"
+              .formatted(
+                  source,
+                  info.isRondo() ? "has no keys in the selected databases" : "is not Rondo"));
+    }
   }
 
   private List<RoleWatch> watch(Endpoint endpoint, Server server) throws IOException {
@@ -176,12 +193,8 @@ public final class Migration {
     }
     if (earlier.isEmpty() && keys > 0 && options.extraKeys() == ExtraKeys.REFUSE) {
       throw new IOException(
-          "the target has %d keys already: %s"
-              .formatted(
-                  keys,
-                  to.info().isRondo()
-                      ? "--replace keeps them, and replaces those that the source has, too"
-                      : "--mirror makes it equal to the source, and deletes its other keys"));
+          "the target has %d keys already: --replace overwrites them and keeps the others, which an export with --mirror deletes"
+              .formatted(keys));
     }
     if (earlier.isPresent() && options.extraKeys() == ExtraKeys.KEEP && !history.isEmpty()) {
       problems.warn(DELETIONS_UNKNOWN);
