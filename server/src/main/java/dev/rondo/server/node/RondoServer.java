@@ -8,6 +8,7 @@ import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.NetworkSettings;
+import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.edge.drain.Drain;
 import dev.rondo.server.process.LentMemory;
 import dev.rondo.server.process.Resources;
@@ -18,6 +19,7 @@ import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,6 +66,9 @@ public final class RondoServer {
 
   private void open(Config config, InstantSource clock, RedisFiles redisFiles) throws IOException {
     NodeBase base = NodeBase.open(config, clock, resources);
+    redisFiles.refuseLaterFiles(
+        IntStream.range(0, config.get(StorageSettings.DATABASES))
+            .allMatch(database -> base.store().size(database) == 0));
 
     NodeParts parts = NodeParts.open(base);
     Clients clients = parts.clients();

@@ -9,6 +9,7 @@ import dev.rondo.storage.files.Inventory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +26,9 @@ public final class RedisFiles {
 
   /** Exists while the store has nothing but keys of the dump file, so the load may start again. */
   private static final String LOADING = "LOADING";
+
+  /** Is written at the first start of a node. */
+  private static final String NODE = "NODE";
 
   private final Path directory;
   private final Path marker;
@@ -80,7 +84,7 @@ public final class RedisFiles {
     Path usual = StorageSettings.DIR.defaultValue();
     // a node that was started with its default of dir, and now without, or the other way round
     Path other = dir.equals(usual) ? workingDirectory : directory.resolve(usual);
-    if (Files.exists(other.resolve("NODE")) && Files.isDirectory(other.resolve("db"))) {
+    if (Files.exists(other.resolve(NODE)) && Files.isDirectory(other.resolve("db"))) {
       throw new IOException(
           "%s has the data of a node, but dir is %s, which has none. Set dir to %1$s, or to another directory to start empty"
               .formatted(other, directory));
@@ -114,6 +118,25 @@ public final class RedisFiles {
   public void loadAgainAtNextStart() throws IOException {
     if (hasLoaded) {
       DurableFiles.write(marker, new byte[0]);
+    }
+  }
+
+  /**
+   * Refuses to serve an empty store beside files of Redis that were added after the first start.
+   * They are not loaded, because their keys may have been imported and deleted since.
+   */
+  public void refuseLaterFiles(boolean isStoreEmpty) throws IOException {
+    Path file = newerLog == null ? dump : newerLog;
+    if (isStoreEmpty
+        && !loads
+        && Files.isRegularFile(file)
+        // unlike the time of modification, ctime is not preserved by a copy
+        && ((FileTime) Files.getAttribute(file, "unix:ctime"))
+                .compareTo(Files.getLastModifiedTime(directory.resolve(NODE)))
+            > 0) {
+      throw new IOException(
+          "this node would start empty beside the data of Redis: %s was added after its first start. Move it elsewhere, start the node, and run rondo import"
+              .formatted(file));
     }
   }
 

@@ -10,6 +10,8 @@ import dev.rondo.storage.files.Inventory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -68,5 +70,21 @@ class RedisFilesTest {
     in(working).load(() -> fail("the dump is loaded"));
 
     assertThat(working.resolve("LOADING")).doesNotExist();
+  }
+
+  @Test
+  void emptyStoreIsRefusedOnlyBesideADumpThatCameAfterItsFirstStart() throws IOException {
+    makeNode(working);
+    Path dump = Files.createFile(working.resolve("dump.rdb"));
+    Instant added = Files.getLastModifiedTime(dump).toInstant();
+    Files.setLastModifiedTime(dump, FileTime.fromMillis(0)); // as after cp -p
+
+    Files.setLastModifiedTime(working.resolve("NODE"), FileTime.from(added.minusSeconds(60)));
+    assertThatThrownBy(() -> in(working).refuseLaterFiles(true))
+        .hasMessageContaining(dump + " was added");
+    assertThatCode(() -> in(working).refuseLaterFiles(false)).doesNotThrowAnyException();
+
+    Files.setLastModifiedTime(working.resolve("NODE"), FileTime.from(added.plusSeconds(3600)));
+    assertThatCode(() -> in(working).refuseLaterFiles(true)).doesNotThrowAnyException();
   }
 }
