@@ -44,19 +44,24 @@ public final class Config {
   }
 
   private final @Nullable Path file;
+
+  /** The secrets that have files of their own, and so stay out of the config file. */
+  private final SettingValues ofSecretFiles;
+
   private final List<Listener<?>> listeners = new CopyOnWriteArrayList<>();
   private final List<UnaryOperator<SettingValues>> changedElsewhere = new CopyOnWriteArrayList<>();
   private final List<Runnable> rewriteListeners = new CopyOnWriteArrayList<>();
   private volatile SettingValues values;
 
-  Config(SettingValues values, @Nullable Path file) {
+  Config(SettingValues values, @Nullable Path file, SettingValues ofSecretFiles) {
+    this.ofSecretFiles = ofSecretFiles;
     this.values = values;
     this.file = file;
   }
 
   /** A config with nothing but defaults. */
   public static Config defaults() {
-    return new Config(SettingValues.DEFAULTS, null);
+    return new Config(SettingValues.DEFAULTS, null, SettingValues.DEFAULTS);
   }
 
   /** The value of a setting. */
@@ -203,10 +208,16 @@ public final class Config {
     }
     changedElsewhere.forEach(change -> values = change.apply(values));
     ConfigFile current = ConfigFile.read(file);
-    ConfigFile rewritten = new ConfigFile(current.path(), ConfigRewriter.rewrite(current, values));
+    SettingValues wanted = values;
+    for (Setting<?> setting : Settings.all()) {
+      if (!ofSecretFiles.isDefault(setting) && values.sameValue(setting, ofSecretFiles)) {
+        wanted = wanted.withValueOf(setting, current.values());
+      }
+    }
+    ConfigFile rewritten = new ConfigFile(current.path(), ConfigRewriter.rewrite(current, wanted));
     SettingValues read = rewritten.values();
     for (Setting<?> setting : Settings.all()) {
-      if (!values.sameValue(setting, read)) {
+      if (!wanted.sameValue(setting, read)) {
         throw ConfigException.file(
             setting.name() + " is set in a file that " + file + " includes: change it there", null);
       }

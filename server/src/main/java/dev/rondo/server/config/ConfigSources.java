@@ -41,7 +41,10 @@ public record ConfigSources(Map<String, String> environment, List<String> flags)
     SettingValues values = file == null ? SettingValues.DEFAULTS : file.values();
     values = Assignment.applyAll(Includes.resolve(fromEnvironment.assignments()), values);
     values = Assignment.applyAll(Includes.resolve(fromFlags.assignments()), values);
-    return new Config(values, file == null ? null : file.path());
+    return new Config(
+        values,
+        file == null ? null : file.path(),
+        Assignment.applyAll(fromEnvironment.ofSecretFiles(), SettingValues.DEFAULTS));
   }
 
   /** The password that a node would take from its environment; empty for none. */

@@ -60,6 +60,13 @@ record Environment(@Nullable Path file, List<Assignment> assignments) {
     return new Environment(file == null || file.isEmpty() ? null : Path.of(file), assignments);
   }
 
+  /** The assignments whose secrets were read from files. */
+  List<Assignment> ofSecretFiles() {
+    return assignments.stream()
+        .filter(each -> each.setting().isSecret() && each.origin().endsWith(OF_FILE))
+        .toList();
+  }
+
   static boolean isSetting(String name, String value) {
     return name.startsWith(PREFIX)
         && !name.equals(CONFIG)

@@ -33,6 +33,10 @@ final class SettingValues {
     return new SettingValues(Map.copyOf(changed));
   }
 
+  <T> SettingValues withValueOf(Setting<T> setting, SettingValues other) {
+    return with(setting, other.get(setting));
+  }
+
   /**
    * A copy with one setting parsed from the given words.
    *

@@ -32,10 +32,7 @@ final class OpenBus {
     if (!NodeAddresses.of(config).isBusOnLoopback()) {
       throw needsSecret("the cluster bus listens on more than loopback");
     }
-    if (config.get(TlsSettings.PORT) != 0
-        && config.get(TlsSettings.AUTH_CLIENTS) == TlsSettings.ClientCertificates.YES) {
-      throw needsSecret("clients need a certificate");
-    }
+    requireNoCertificates(config);
     Item stored =
         MetadataMigration.preview(config.get(StorageSettings.DIR))
             .in(Namespace.USERS)
@@ -43,6 +40,34 @@ final class OpenBus {
     if (UsersConfig.restrictsDefault(config, stored == null ? null : stored.text())) {
       throw needsSecret("clients need a password");
     }
+  }
+
+  /**
+   * Checks the settings that the cluster shares, which must be applied first, and later changes.
+   */
+  static void keepHarmless(Config config) {
+    if (ClusterSettings.isBusOpen(config)) {
+      requireNoCertificates(config);
+      config.onChange(
+          TlsSettings.AUTH_CLIENTS,
+          _ -> {
+            if (needCertificates(config)) {
+              throw ConfigException.rejected(
+                  TlsSettings.AUTH_CLIENTS.name(), "this needs cluster-secret on all nodes");
+            }
+          });
+    }
+  }
+
+  private static void requireNoCertificates(Config config) {
+    if (needCertificates(config)) {
+      throw needsSecret("clients need a certificate");
+    }
+  }
+
+  private static boolean needCertificates(Config config) {
+    return config.get(TlsSettings.PORT) != 0
+        && config.get(TlsSettings.AUTH_CLIENTS) == TlsSettings.ClientCertificates.YES;
   }
 
   private static ConfigException needsSecret(String reason) {

@@ -91,6 +91,7 @@ public final class RondoServer {
         new ClientPorts(
             parts.base(), clients, dispatcher, parts.metrics().server(), parts.others());
     parts.nodeMetadata().settings().start();
+    OpenBus.keepHarmless(config);
     base.data().retainFlushes(config); // loading a dump file begins with a flush
     address = ports.open();
     AdminEndpoints.open(parts, doctor, table, stopping::get);

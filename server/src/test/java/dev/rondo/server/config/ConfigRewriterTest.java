@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -122,5 +123,19 @@ class ConfigRewriterTest {
     assertThat(config.format("notify-keyspace-events")).contains("AK");
     assertThat(config.format("latency-tracking-info-percentiles")).contains("");
     assertThat(config.format("save")).contains("7 7 8 8");
+  }
+
+  @Test
+  void secretWithAFileOfItsOwnIsNotCopied() throws IOException {
+    Path file = Files.writeString(directory.resolve("rondo.conf"), "port 7000\n");
+    Path secret = Files.writeString(directory.resolve("secret"), "hidden\n");
+    Config config =
+        new ConfigSources(
+                Map.of("RONDO_CLUSTER_SECRET_FILE", secret.toString()), List.of(file.toString()))
+            .resolve();
+
+    config.rewrite();
+
+    assertThat(Files.readAllLines(file)).containsExactly("port 7000");
   }
 }

@@ -3,6 +3,7 @@ package dev.rondo.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigSources;
 import dev.rondo.server.edge.net.NodeAddresses;
 import java.io.IOException;
@@ -51,6 +52,18 @@ final class OpenBusTest {
       }
       assertThat(node.send("ACL SETUSER shop on >p")).startsWith("+OK");
     }
+  }
+
+  @Test
+  void runningNodeDoesNotBeginToDemandCertificates() {
+    Config config =
+        ConfigSources.ofFlags(
+                "--cluster-enabled", "yes", "--tls-port", "1", "--tls-auth-clients", "no")
+            .resolve();
+    OpenBus.keepHarmless(config);
+
+    assertThatThrownBy(() -> config.set("tls-auth-clients", "yes"))
+        .hasMessageContaining("cluster-secret");
   }
 
   @Test

@@ -6,6 +6,7 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.Setting;
 import dev.rondo.server.config.TlsSettings;
+import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -94,7 +95,7 @@ public record NodeAddresses(
             && config.get(ClusterSettings.ANNOUNCE_IP).isEmpty()
             && (seeds.isEmpty()
                 ? ClusterSettings.isBusOpen(config)
-                : seeds.stream().allMatch(NodeAddresses::isLoopback));
+                : seeds.stream().allMatch(NodeAddresses::isLoopbackEverywhere));
     return isLocal
         ? Stream.concat(
                 Stream.of(LOOPBACK),
@@ -174,6 +175,12 @@ public record NodeAddresses(
         .filter(host -> resolve(host).anyMatch(known::contains))
         .findFirst()
         .orElse(usable.isEmpty() ? bound.getFirst().host() : usable.getFirst());
+  }
+
+  /** Debian resolves a machine's own name to loopback, although other machines use that name. */
+  private static boolean isLoopbackEverywhere(String host) {
+    return host.equalsIgnoreCase("localhost")
+        || (NetUtil.createByteArrayFromIpAddressString(host) != null && isLoopback(host));
   }
 
   private static boolean isLoopback(String host) {
