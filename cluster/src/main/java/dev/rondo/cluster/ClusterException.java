@@ -77,4 +77,9 @@ public class ClusterException extends RuntimeException implements WriteOutcome.C
         ? unavailable(String.valueOf(step.getMessage()))
         : step;
   }
+
+  /** The failure of all requests in a cluster that may be a wiped seed's. */
+  public static ClusterException provisional() {
+    return unavailable("this cluster serves no keys until a majority of its seeds has joined it");
+  }
 }

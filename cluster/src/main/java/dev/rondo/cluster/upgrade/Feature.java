@@ -7,7 +7,8 @@ package dev.rondo.cluster.upgrade;
  * may choose an encoding or withhold a message, but never select a second algorithm.
  */
 public enum Feature {
-  ;
+  /** Nodes follow a peer into a cluster without precedence, so an operator may choose either. */
+  MERGE_BY_COMMAND(13);
 
   private final int version;
 

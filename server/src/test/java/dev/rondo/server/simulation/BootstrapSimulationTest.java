@@ -1,6 +1,7 @@
 package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.data.keyspace.Level;
@@ -105,7 +106,8 @@ final class BootstrapSimulationTest {
           cluster.needsSeedMajority = true;
           first.start();
           simulation.runFor(Duration.ofSeconds(20));
-          for (String line : List.of("SET lock 1 NX", "GET a", "MSET a 1 b 2")) {
+          for (String line :
+              List.of("SET lock 1 NX", "GET a", "MSET a 1 b 2", "MGET a b", "KEYS *", "DBSIZE")) {
             assertThat(reply(cluster, first, line))
                 .startsWith("CLUSTERDOWN this cluster serves no keys");
           }
@@ -115,6 +117,18 @@ final class BootstrapSimulationTest {
           assertThat(cluster.members).noneMatch(member -> identity(member).isProvisional());
           assertThat(reply(cluster, cluster.member(2), "MGET a b")).isEqualTo("1, (nil)");
         });
+  }
+
+  /** Nodes of the previous release would not follow into a cluster without precedence. */
+  @Test
+  void mergeIsRefusedUntilTheUpgradeIsComplete() {
+    SimCluster cluster = withoutBootstrapQuorum(new Simulation(1), 4, 4);
+    cluster.member(2).protocolVersion = ClusterVersion.PREVIOUS;
+    meet(cluster, 1, "SET a 1", "SET b 2");
+
+    assertThatThrownBy(
+            () -> cluster.member(0).node().admin().merge(identity(cluster.member(3)).founder()))
+        .hasMessageContaining("upgrade");
   }
 
   /** Two clusters, of which the first has precedence, and whose nodes come into contact. */

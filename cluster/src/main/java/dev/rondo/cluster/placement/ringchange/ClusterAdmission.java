@@ -8,6 +8,7 @@ import dev.rondo.cluster.network.transport.Message;
 import dev.rondo.cluster.placement.ring.Donors;
 import dev.rondo.cluster.placement.ring.Ring;
 import dev.rondo.cluster.placement.ring.RingNode;
+import dev.rondo.cluster.upgrade.Feature;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -84,6 +85,9 @@ public final class ClusterAdmission {
     }
     if (own.identity().founder().equals(cluster)) {
       throw new PlanRefusedException("this node is in cluster " + cluster + " already");
+    }
+    if (!Feature.MERGE_BY_COMMAND.isIn(own.identity().version())) {
+      throw new PlanRefusedException("the upgrade of this cluster is not complete");
     }
     if (strangersOf(view, cluster).findAny().isEmpty()) {
       throw new PlanRefusedException("no node of cluster " + cluster + " is in contact");

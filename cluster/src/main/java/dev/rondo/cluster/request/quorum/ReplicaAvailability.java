@@ -69,10 +69,7 @@ public final class ReplicaAvailability {
 
   /** Returns the failure of all requests, whichever nodes are reachable; otherwise null. */
   public @Nullable ClusterException refusal() {
-    return state.isProvisional()
-        ? ClusterException.unavailable(
-            "this cluster serves no keys until a majority of its seeds has joined it")
-        : null;
+    return state.isProvisional() ? ClusterException.provisional() : null;
   }
 
   /** Returns the failure of a read if too few of the replicas are available; otherwise null. */

@@ -148,6 +148,7 @@ public final class Reads {
 
   private boolean mayAnswerAlone(Level level, int slot) {
     return !state.awaitsOtherRegions()
+        && !state.isProvisional()
         && leases.term(slot) != SlotLeases.NO_TERM
         && state.isAnsweredByLeaseholder(level, state.replicas(slot));
   }

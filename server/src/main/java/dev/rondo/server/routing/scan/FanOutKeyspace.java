@@ -59,7 +59,9 @@ public final class FanOutKeyspace extends DelegatingKeyspace {
    */
   @Override
   public void scan(int database, long cursor, int maxKeys, Completion<ScanChunk> done) {
-    if (peers.haveNoOtherKeys(replicas())) {
+    if (state.isProvisional()) {
+      done.failure(ClusterException.provisional());
+    } else if (peers.haveNoOtherKeys(replicas())) {
       local.keyspace().scan(database, cursor, maxKeys, done);
     } else {
       int slot = (int) (cursor >>> 32);
@@ -112,6 +114,10 @@ public final class FanOutKeyspace extends DelegatingKeyspace {
    */
   @Override
   public void count(int database, Completion<Long> done) {
+    if (state.isProvisional()) {
+      done.failure(ClusterException.provisional());
+      return;
+    }
     if (peers.haveNoOtherKeys(replicas())) {
       done.success(local.keyspace().size(database));
       return;
