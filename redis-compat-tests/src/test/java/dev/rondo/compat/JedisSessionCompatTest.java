@@ -111,7 +111,8 @@ class JedisSessionCompatTest extends JedisTestCase {
 
   @Test
   void manyThreads() {
-    ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    // Jedis's pool spins while it creates connections, which would starve virtual threads
+    ExecutorService threads = Executors.newFixedThreadPool(4);
     try {
       IntStream.range(0, 200)
           .mapToObj(
