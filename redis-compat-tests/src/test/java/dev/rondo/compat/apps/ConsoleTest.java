@@ -141,7 +141,7 @@ class ConsoleTest {
       client.call("CLIENT", "SETNAME", "asking");
       IntStream.range(0, 3).forEach(_ -> client.call("EVAL", "return {err='MADEUP text'}", "0"));
       goTo("");
-      browser.await("tr:has-text('MADEUP') [data-title=Replies]:has(:text-is('3'))");
+      browser.await("tr:has-text('OTHER') [data-title=Replies]:has(:text-is('3'))");
       assertThat(browser.texts(".graph.disk figcaption"))
           .singleElement()
           .asString()

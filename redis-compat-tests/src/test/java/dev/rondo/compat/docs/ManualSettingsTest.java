@@ -78,6 +78,15 @@ class ManualSettingsTest {
     }
     assertThat(shown).containsKeys("RONDO_BACKUP_OPTIONS", "RONDO_JAVA_OPTS", "RONDO_PORT");
 
+    // a node refuses a secret beside its file, so the files get a start of their own
+    Path secret = Files.writeString(directory.resolve("secret"), "word\n");
+    List<String> ofFiles = new ArrayList<>(List.of("env"));
+    for (String name : List.of("RONDO_CLUSTER_SECRET_FILE", "RONDO_REQUIREPASS_FILE")) {
+      assertThat(shown.remove(name)).isNotNull();
+      ofFiles.add(name + "=" + secret);
+    }
+    assertStarts(ofFiles, "--port", "0");
+
     int rounds = shown.values().stream().mapToInt(Set::size).max().orElseThrow();
     for (int round = 0; round < rounds; round++) {
       List<String> environment = new ArrayList<>(List.of("env"));
