@@ -190,6 +190,21 @@ final class BootstrapSimulationTest {
   }
 
   @Test
+  void olderOfTwoUnusedClustersSurvives() {
+    Seeds.run(
+        Seeds.count(1, 3),
+        simulation -> {
+          SimCluster cluster = withoutBootstrapQuorum(simulation, 6, 6);
+          meet(cluster, 3, "GET a", "GET a");
+          cluster.heal();
+
+          List<NodeId> older = cluster.members.subList(0, 3).stream().map(SimMember::id).toList();
+          assertThat(cluster.members)
+              .allMatch(member -> older.contains(identity(member).founder()));
+        });
+  }
+
+  @Test
   void clusterWhoseKeysAreAllPurgedDoesNotYieldAfterARestart() {
     Seeds.run(
         Seeds.count(1),

@@ -11,6 +11,7 @@ import dev.rondo.cluster.placement.ring.RingNode;
 import dev.rondo.cluster.upgrade.Feature;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +55,7 @@ public final class ClusterAdmission {
   /** For how long a node of another cluster has reported that it has stored a key. */
   private volatile long usedStrangerTicks;
 
-  private volatile long ticks;
+  private final AtomicLong ticks = new AtomicLong();
   private volatile @Nullable Consent consent;
 
   public ClusterAdmission(RingHolder rings, Membership membership) {
@@ -95,7 +96,7 @@ public final class ClusterAdmission {
     if (!isWhole(own, live(view))) {
       throw new PlanRefusedException("a node of this cluster is down: start or forget it first");
     }
-    consent = new Consent(cluster, ticks + TICKS_OF_CONSENT);
+    consent = new Consent(cluster, ticks.get() + TICKS_OF_CONSENT);
   }
 
   /** Whether this node may take a cluster's ring as its first, or in place of its own. */
@@ -120,7 +121,7 @@ public final class ClusterAdmission {
 
   private boolean hasConsent(NodeId cluster) {
     Consent given = consent;
-    return given != null && given.cluster().equals(cluster) && ticks <= given.lastTick();
+    return given != null && given.cluster().equals(cluster) && ticks.get() <= given.lastTick();
   }
 
   /**
@@ -182,7 +183,7 @@ public final class ClusterAdmission {
     strangerTicks = view.strangers().isEmpty() ? 0 : strangerTicks + 1;
     boolean isAnyUsed = view.strangers().stream().anyMatch(node -> !node.affiliation().isUnused());
     usedStrangerTicks = isAnyUsed ? usedStrangerTicks + 1 : 0;
-    ticks = ticks + 1;
+    ticks.incrementAndGet();
     if (strangerTicks % TICKS_A_REMINDER == TICKS_UNTIL_LOGGED) {
       LOG.error(
           "refused the nodes at {}: they do not belong to this node's cluster {}. {}. Here that is: rondo merge {}",
