@@ -130,7 +130,6 @@ public final class Users {
     return isOpen(defaultAccount);
   }
 
-  /** All users in the order of their names. */
   /** From now on, refuses to give {@code default} a password or to take rights from it. */
   public void keepDefaultOpen(String reason) {
     whyDefaultStaysOpen = reason;
@@ -148,6 +147,7 @@ public final class Users {
     return account.needsNoPassword() && account.isUnrestricted();
   }
 
+  /** All users in the order of their names. */
   public List<User> all() {
     return accounts.values().stream().map(Account::user).toList();
   }

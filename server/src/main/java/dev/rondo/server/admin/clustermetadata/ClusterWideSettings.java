@@ -21,8 +21,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps {@code requirepass}, {@code cluster-keep-together} and {@code notify-keyspace-events} equal
@@ -36,8 +34,6 @@ public final class ClusterWideSettings implements ConfigSetListener {
 
   /** After this time, gossip has brought a ring to all nodes. */
   private static final int GOSSIP_MILLIS = 1_000;
-
-  private static final Logger LOG = LoggerFactory.getLogger(ClusterWideSettings.class);
 
   private static final String EVENTS = MonitoringSettings.NOTIFY_KEYSPACE_EVENTS.name();
 
