@@ -6,6 +6,8 @@
 
 # shellcheck disable=SC2154  # root is the sourcing script's
 lib="$root/server/target/rondo/lib"
+# shellcheck source=scripts/lib/java.sh
+source "$root/scripts/lib/java.sh"
 
 # Directories count as well: their times change when a file is deleted.
 is_fresh() {
@@ -20,6 +22,7 @@ is_fresh() {
 # A subshell, so that the trap does not replace the one with which the caller ends its servers.
 build() (
   local log begun
+  "$root/mvnw" --version >/dev/null || exit # it has said what to install
   log="$(mktemp)"
   begun="$(mktemp)"
   # shellcheck disable=SC2064  # the names are meant as they are now
@@ -35,5 +38,6 @@ build() (
 
 # Jars in RONDO_LIB, and those of an unpacked archive, are used as they are.
 build_if_needed() {
+  find_java
   [[ -n "${RONDO_LIB:-}" || -d "$root/lib" ]] || is_fresh || build
 }
