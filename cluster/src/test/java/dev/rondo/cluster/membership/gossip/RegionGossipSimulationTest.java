@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fewer packets cross the WAN, and failure detection is neither slower nor less accurate. */
@@ -61,10 +62,11 @@ final class RegionGossipSimulationTest {
     return Duration.ofNanos(nanos / FAILURES).toMillis();
   }
 
+  /** The times are those that these seeds have if each member gossips with random peers. */
   @ParameterizedTest
-  @ValueSource(strings = {"1+1", "3+1", "1+1+1", "3+3", "3+3+3", "8+8"})
-  void failuresAreDetectedAsSoonAsWithRandomPeers(String sizes) {
-    assertThat(detectionMillis(sizes)).isLessThan(1000 + NOISE_MILLIS);
+  @CsvSource({"1+1, 583", "3+1, 595", "1+1+1, 619", "3+3, 635", "3+3+3, 683", "8+8, 686"})
+  void failuresAreDetectedAsSoonAsWithRandomPeers(String sizes, long millis) {
+    assertThat(detectionMillis(sizes)).isLessThan(millis + NOISE_MILLIS);
   }
 
   @ParameterizedTest
