@@ -16,31 +16,25 @@ import org.springframework.security.web.csrf.CookieCsrfTokenRepository;
 class SecurityConfiguration {
   @Bean
   SecurityFilterChain pages(HttpSecurity http, RateLimit limit, Presence presence) {
-    return http.authorizeHttpRequests(
-            requests ->
-                requests
-                    .requestMatchers(
-                        "/login", "/register/**", "/mailbox", "/error", "/*.css", "/*.svg")
-                    .permitAll()
-                    .anyRequest()
-                    .authenticated())
+    return http.authorizeHttpRequests(requests ->
+            requests
+                .requestMatchers("/login", "/register/**", "/mailbox", "/error", "/*.css", "/*.svg")
+                .permitAll()
+                .anyRequest()
+                .authenticated())
         .formLogin(form -> form.loginPage("/login").defaultSuccessUrl("/", true))
-        .logout(
-            logout ->
-                logout.addLogoutHandler(
-                    (request, response, user) -> {
-                      if (user != null) {
-                        presence.leave(user.getName());
-                      }
-                    }))
+        .logout(logout ->
+            logout.addLogoutHandler((request, response, user) -> {
+              if (user != null) {
+                presence.leave(user.getName());
+              }
+            }))
         .csrf(csrf -> csrf.csrfTokenRepository(new CookieCsrfTokenRepository()))
         .requestCache(RequestCacheConfigurer::disable)
-        .headers(
-            headers ->
-                headers.contentSecurityPolicy(
-                    policy ->
-                        policy.policyDirectives(
-                            "default-src 'self'; frame-ancestors 'none'; form-action 'self'")))
+        .headers(headers ->
+            headers.contentSecurityPolicy(policy ->
+                policy.policyDirectives(
+                    "default-src 'self'; frame-ancestors 'none'; form-action 'self'")))
         .addFilterBefore(new LimitFilter(limit), UsernamePasswordAuthenticationFilter.class)
         .build();
   }

@@ -69,11 +69,10 @@ final class Browser implements AutoCloseable {
       return Optional.of(new File(set));
     }
     return Stream.of(names)
-        .flatMap(
-            name ->
-                Pattern.compile(File.pathSeparator)
-                    .splitAsStream(System.getenv("PATH"))
-                    .map(directory -> new File(directory, name)))
+        .flatMap(name ->
+            Pattern.compile(File.pathSeparator)
+                .splitAsStream(System.getenv("PATH"))
+                .map(directory -> new File(directory, name)))
         .filter(File::canExecute)
         .findFirst();
   }

@@ -51,11 +51,10 @@ class RateLimitTest {
 
     await()
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () ->
-                assertThat(regions)
-                    .map(region -> region.opsForValue().get("limit:login:0"))
-                    .containsOnly(Integer.toString(MOST)));
+        .untilAsserted(() ->
+            assertThat(regions)
+                .map(region -> region.opsForValue().get("limit:login:0"))
+                .containsOnly(Integer.toString(MOST)));
     assertThat(regions).noneMatch(RateLimitTest::allowsLogin);
   }
 }

@@ -68,10 +68,8 @@ final class Client {
             .headers()
             .firstValue("Location")
             .map(URI::create)
-            .orElseThrow(
-                () ->
-                    new Failure(
-                        response.request().uri() + " leads nowhere: " + response.statusCode()));
+            .orElseThrow(() ->
+                new Failure(response.request().uri() + " leads nowhere: " + response.statusCode()));
     return target.getQuery() == null
         ? target.getPath()
         : target.getPath() + "?" + target.getQuery();

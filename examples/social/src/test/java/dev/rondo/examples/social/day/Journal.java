@@ -161,14 +161,8 @@ final class Journal {
   }
 
   private static void list(PrintStream out, String hour, String what, List<Event> events) {
-    events.forEach(
-        event ->
-            out.printf(
-                Locale.ROOT,
-                "%s, %.1f s: %s: %s%n",
-                hour,
-                event.atMillis() / 1e3,
-                what,
-                event.text()));
+    events.forEach(event ->
+        out.printf(
+            Locale.ROOT, "%s, %.1f s: %s: %s%n", hour, event.atMillis() / 1e3, what, event.text()));
   }
 }
