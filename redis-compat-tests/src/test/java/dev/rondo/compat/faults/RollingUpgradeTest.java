@@ -169,7 +169,7 @@ class RollingUpgradeTest {
     try (RondoCluster cluster =
         RondoCluster.startFrom(older.lib(), NODES, "--backup-dir", backups.toString())) {
       createValues(cluster.node(0));
-      run("backup", "--port", Integer.toString(cluster.node(0).port()), "--all-nodes");
+      backUpWith(older, cluster);
       cluster.nodes().forEach(this::useValues);
       cluster.nodes().forEach(RondoProcess::terminate);
       cluster.nodes().forEach(RondoProcess::upgrade);
@@ -442,6 +442,26 @@ class RollingUpgradeTest {
       assertThat(client.call("GET", "session")).isEqualTo(Reply.bulk("ada"));
       assertThat(client.call("HLEN", "large")).isEqualTo(number(FIELDS));
     }
+  }
+
+  /** The tool of this release does not speak to nodes before the previous one. */
+  private static void backUpWith(Release release, RondoCluster cluster) {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    String port = Integer.toString(cluster.node(0).port());
+    Program.Result result =
+        Program.run(
+            LIMIT,
+            "",
+            List.of(
+                java,
+                "-cp",
+                release.lib() + "/*",
+                "dev.rondo.server.Main",
+                "backup",
+                "--port",
+                port,
+                "--all-nodes"));
+    assertThat(result.exitCode()).as(result.output()).isZero();
   }
 
   private static void run(String... words) {
