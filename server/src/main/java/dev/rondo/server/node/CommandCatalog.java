@@ -256,7 +256,9 @@ final class CommandCatalog {
                 () -> config.get(MonitoringSettings.LATENCY_MONITOR_THRESHOLD),
                 clock)
             .rows(),
-        new LoadCommands(metrics.load(), parts.bigKeys()).rows(),
+        new LoadCommands(
+                metrics.load(), parts.bigKeys(), doctor.inquiry().census()::searchedPercent)
+            .rows(),
         new RebalanceCommands(
                 new NodeId(store.actor()),
                 others::ring,

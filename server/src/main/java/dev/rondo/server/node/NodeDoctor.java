@@ -3,6 +3,7 @@ package dev.rondo.server.node;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.placement.ringchange.RingAdmin;
 import dev.rondo.server.admin.autopilot.PodState;
+import dev.rondo.server.admin.census.Census;
 import dev.rondo.server.admin.doctor.Doctor;
 import dev.rondo.server.admin.doctor.Headroom;
 import dev.rondo.server.admin.doctor.Histories;
@@ -14,7 +15,6 @@ import dev.rondo.server.admin.status.LoadHistory;
 import dev.rondo.server.admin.status.NodeActivity;
 import dev.rondo.server.admin.status.NodeFacts;
 import dev.rondo.server.admin.status.NodeInquiry;
-import dev.rondo.server.admin.status.PrefixSampler;
 import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
@@ -106,8 +106,9 @@ final class NodeDoctor {
             parts.bigKeys(),
             parts.clients().sessions(),
             commands);
-    PrefixSampler prefixes = new PrefixSampler(base.store(), databases, base.clock(), thread);
-    this.inquiry = new NodeInquiry(self, clusterView, facts, history, activity, prefixes, thread);
+    Census census =
+        new Census(base.store(), parts.bigKeys(), () -> clusterView.layout(address), base.clock());
+    this.inquiry = new NodeInquiry(self, clusterView, facts, history, activity, census, thread);
     this.histories = new Histories(inquiry);
     NodeSetup setup =
         new NodeSetup(

@@ -40,7 +40,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * The parts of a node that commands work with.
  *
- * @param bigKeys the largest values that were written here
+ * @param bigKeys the largest values of this node
  * @param dataLimits enforces {@code maxmemory}
  */
 record NodeParts(

@@ -27,7 +27,16 @@ import org.junit.jupiter.api.io.TempDir;
 /** The console's rules of access, over HTTP. */
 class ConsoleAccessTest {
   private static final List<String> PAGES =
-      List.of("overview", "history", "ring", "keys", "prefixes", "key?key=k", "slow", "clients");
+      List.of(
+          "overview",
+          "history",
+          "ring",
+          "keys",
+          "prefixes",
+          "count",
+          "key?key=k",
+          "slow",
+          "clients");
   private static final String VALUE = "s3cret-value";
 
   @TempDir Path directory;

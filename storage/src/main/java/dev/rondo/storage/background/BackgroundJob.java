@@ -33,7 +33,9 @@ public enum BackgroundJob {
    * Loading the cache after a start, and saving the list of its keys. Loaded rows lengthen the
    * pauses of the garbage collector, which single probes do not show.
    */
-  WARMING(false, 1, 2);
+  WARMING(false, 1, 2),
+  /** Counting keys for the console. Nothing depends on it, so it is limited like warming. */
+  CENSUS(false, 1, 2);
 
   /** Whether clients add to its backlog, so that a fixed minimum might never end it. */
   final boolean fallsBehind;

@@ -5,22 +5,24 @@ import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.key.Key;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the largest values that were written to this node's copies since its start, by clients
- * and other nodes. Limited: if there are too many, the smaller ones are dropped.
+ * The largest values among this node's copies. A {@link Search} of the stored data finds them, and
+ * writes keep them up to date. Limited: if there are too many, the smaller ones are dropped.
  *
  * <p>Thread-safe.
  */
 public final class BigKeys implements PutListener {
   /** Smaller values are ignored. */
-  static final long MIN_BYTES = 64 << 10;
+  public static final long MIN_BYTES = 64 << 10;
 
   static final int MAX_KEYS = 256;
 
@@ -29,6 +31,9 @@ public final class BigKeys implements PutListener {
 
   private final Map<Key, BigKey> found = new ConcurrentHashMap<>();
   private volatile long minBytes = MIN_BYTES;
+
+  /** Null before the first search, and after a flush. */
+  private volatile @Nullable Search search;
 
   /**
    * A large value.
@@ -54,11 +59,19 @@ public final class BigKeys implements PutListener {
       // only the expiry is new
       return;
     }
+    note(key, entry);
+  }
+
+  private void note(Key key, Entry entry) {
     long bytes = entry.elements().weightBytes();
     if (bytes >= minBytes && key.bytes().length <= MAX_KEY_BYTES) {
       boolean isString = entry.type() == DataType.STRING;
       int count =
           !isString && entry.elements() instanceof MapElements collection ? collection.size() : 1;
+      Search current = search;
+      if (current != null) {
+        current.unconfirmed.remove(key);
+      }
       found.put(key, new BigKey(key, entry.type(), bytes, count));
       if (found.size() > MAX_KEYS) {
         forgetSmaller();
@@ -85,7 +98,8 @@ public final class BigKeys implements PutListener {
   }
 
   @Override
-  public void flushed() {
+  public synchronized void flushed() {
+    search = null;
     found.clear();
     minBytes = MIN_BYTES;
   }
@@ -93,6 +107,57 @@ public final class BigKeys implements PutListener {
   @Override
   public void swapped() {
     flushed();
+  }
+
+  /** Begins a search, which ends any other. */
+  public synchronized Search search() {
+    Search next = new Search();
+    search = next;
+    minBytes = MIN_BYTES;
+    return next;
+  }
+
+  /** A scan of the stored data. */
+  public final class Search {
+    /** The listed keys that it has not found yet, and that were not written since it began. */
+    private final Set<Key> unconfirmed = ConcurrentHashMap.newKeySet();
+
+    private Search() {
+      unconfirmed.addAll(found.keySet());
+    }
+
+    /** False after a flush, and once another search has begun. */
+    public boolean isCurrent() {
+      return equals(search);
+    }
+
+    /** Whether a value of this size belongs on the list. */
+    public boolean wants(long bytes) {
+      return bytes >= minBytes;
+    }
+
+    /** Adds a stored entry, which need not be loaded. */
+    public void found(Key key, Entry entry) {
+      synchronized (BigKeys.this) {
+        if (isCurrent()) {
+          note(key, entry);
+        }
+      }
+    }
+
+    /**
+     * Removes the keys that are gone without a write.
+     *
+     * @param searched the slots that were scanned
+     * @param stored all slots of this node
+     */
+    public void end(BitSet searched, BitSet stored) {
+      for (Key key : unconfirmed) {
+        if (isCurrent() && (searched.get(key.slot()) || !stored.get(key.slot()))) {
+          found.remove(key);
+        }
+      }
+    }
   }
 
   /**

@@ -14,6 +14,7 @@ import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.server.redis.syntax.Numbers;
 import dev.rondo.storage.key.Key;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /** HOTSPOTS, a command of Rondo's own: where the load of this node is. */
 public final class LoadCommands {
@@ -22,8 +23,13 @@ public final class LoadCommands {
 
   private final LoadMeter meter;
   private final BigKeys bigKeys;
+  private final LongSupplier search;
 
-  public LoadCommands(LoadMeter meter, BigKeys bigKeys) {
+  /**
+   * @param search looks for large values if that is due, and returns its progress in percent
+   */
+  public LoadCommands(LoadMeter meter, BigKeys bigKeys, LongSupplier search) {
+    this.search = search;
     this.meter = meter;
     this.bigKeys = bigKeys;
   }
@@ -48,12 +54,16 @@ public final class LoadCommands {
             ? Numbers.within(1, MAX_COUNT, in.nextLong(), "ERR COUNT must be 1 to " + MAX_COUNT)
             : DEFAULT_COUNT;
     LoadMeter.Load load = meter.load(count);
+    long searched = search.getAsLong();
     List<BigKeys.BigKey> big = bigKeys.largest(count);
-    call.reply(out -> show(load, big, out));
+    call.reply(out -> {
+      show(load, big, out);
+      field("searched-percent", searched, out);
+    });
   }
 
   private static void show(LoadMeter.Load load, List<BigKeys.BigKey> big, ReplyWriter out) {
-    out.map(5);
+    out.map(6);
     field("operations-per-second", Math.round(load.operations()), out);
     field("bytes-per-second", Math.round(load.bytes()), out);
     out.bulk("slots");

@@ -63,6 +63,7 @@ public final class Console implements HttpHandler {
     routes.put("GET ring", api::ring);
     routes.put("GET keys", api::keys);
     routes.put("GET prefixes", api::prefixes);
+    routes.put("GET count", api::count);
     routes.put("GET key", api::key);
     routes.put("GET slow", api::slowCommands);
     routes.put("GET clients", api::clients);

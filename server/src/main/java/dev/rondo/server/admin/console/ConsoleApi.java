@@ -2,6 +2,8 @@ package dev.rondo.server.admin.console;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.server.acl.Account;
+import dev.rondo.server.admin.census.ClusterKeys;
+import dev.rondo.server.admin.census.Prefixes;
 import dev.rondo.server.admin.clustermetadata.EventList;
 import dev.rondo.server.admin.doctor.Activity;
 import dev.rondo.server.admin.doctor.Activity.SlowCommand;
@@ -13,7 +15,6 @@ import dev.rondo.server.admin.doctor.History;
 import dev.rondo.server.admin.doctor.Inquiry;
 import dev.rondo.server.admin.doctor.KeyText;
 import dev.rondo.server.admin.doctor.Layout;
-import dev.rondo.server.admin.doctor.Prefixes;
 import dev.rondo.server.admin.doctor.SlotReplicas;
 import dev.rondo.server.admin.doctor.Survey;
 import dev.rondo.server.admin.doctor.Topic;
@@ -89,9 +90,10 @@ public final class ConsoleApi {
   /**
    * The keys of the cluster by prefix.
    *
-   * @param missing the ids of the nodes whose samples are not part of the estimate
+   * @param readsAll whether the user may read every key
+   * @param missing the ids of the nodes that did not answer
    */
-  public record KeyGroups(Prefixes estimate, List<String> missing) {}
+  public record KeyGroups(ClusterKeys census, boolean readsAll, List<String> missing) {}
 
   public ConsoleApi(
       Doctor doctor, Inquiry inquiry, Histories histories, EventList events, ConsoleAccess access) {
@@ -174,23 +176,19 @@ public final class ConsoleApi {
   /** A user sees a group if its pattern, such as {@code shop:*}, is a key that they may read. */
   KeyGroups prefixes(ApiRequest request) {
     Predicate<String> isVisible = keysOf(access.mayRun(request, "HOTSPOTS"));
-    Layout layout = doctor.layout();
-    Answers<Prefixes> all =
-        ask(layout.nodes(), Topic.PREFIXES, List.of(), Prefixes.class, sample -> sample);
-    long slotCopies =
-        layout.ranges().stream()
-            .mapToLong(range ->
-                (range.last() - range.first() + 1)
-                    * range.replicas().stream()
-                        .filter(node -> all.answers().containsKey(node.toString()))
-                        .count())
-            .sum();
+    return census(prefix -> isVisible.test(prefix + "*"));
+  }
+
+  /** The number of all keys, which every user may see. */
+  KeyGroups count(ApiRequest request) {
+    access.account(request);
+    return census(_ -> false);
+  }
+
+  private KeyGroups census(Predicate<String> isVisible) {
+    Answers<Prefixes> all = askAll(Topic.CENSUS, List.of(), Prefixes.class, result -> result);
     return new KeyGroups(
-        Prefixes.ofCluster(
-            all.answers().values(),
-            slotCopies == 0 ? 1 : (double) slotCopies / Slots.COUNT,
-            group -> isVisible.test(group.prefix() + "*")),
-        all.missing());
+        ClusterKeys.of(all.answers().values(), isVisible), isVisible.test(""), all.missing());
   }
 
   Answers<Activity.SlowCommands> slowCommands(ApiRequest request) {

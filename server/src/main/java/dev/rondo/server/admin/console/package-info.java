@@ -8,8 +8,8 @@
  * <p>The files build elements with {@code dom.js} and never from markup, which the page's content
  * security policy enforces.
  *
- * <p>In this module it may use {@code acl}, {@code audit}, {@code clustermetadata}, {@code
- * command}, {@code config}, {@code doctor} and {@code json}.
+ * <p>In this module it may use {@code acl}, {@code audit}, {@code census}, {@code clustermetadata},
+ * {@code command}, {@code config}, {@code doctor} and {@code json}.
  */
 @NullMarked
 package dev.rondo.server.admin.console;

@@ -5,7 +5,7 @@ public enum Topic {
   FACTS,
   HISTORY,
   KEYS,
-  PREFIXES,
+  CENSUS,
   SLOW,
   CLIENTS,
   KEY

@@ -63,7 +63,7 @@ public final class LoadMetrics {
                 .sum());
     gauge(
         "rondo.load.biggest.key.bytes",
-        "Size of the largest value written since the start, 0 when none was large.",
+        "Size of the largest value that was written or found since the start, 0 when none was large.",
         registry,
         () -> sources.bigKeys().largest(1).stream().mapToLong(BigKeys.BigKey::bytes).sum());
     used("disk", Capacity::disk, sources, registry);

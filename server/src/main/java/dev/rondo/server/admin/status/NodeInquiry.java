@@ -2,6 +2,7 @@ package dev.rondo.server.admin.status;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Completions;
+import dev.rondo.server.admin.census.Census;
 import dev.rondo.server.admin.doctor.Inquiry;
 import dev.rondo.server.admin.doctor.Topic;
 import dev.rondo.server.command.CommandException;
@@ -28,7 +29,7 @@ public record NodeInquiry(
     NodeFacts facts,
     LoadHistory history,
     NodeActivity activity,
-    PrefixSampler prefixes,
+    Census census,
     Executor thread)
     implements Inquiry {
 
@@ -40,7 +41,7 @@ public record NodeInquiry(
       case FACTS -> later(facts);
       case HISTORY -> later(() -> history.after(Long.parseLong(arguments.get(0))));
       case KEYS -> later(activity::keys);
-      case PREFIXES -> prefixes.recent();
+      case CENSUS -> later(census::result).thenCompose(result -> result);
       case SLOW -> later(activity::slowCommands);
       case CLIENTS -> later(activity::clients);
       case KEY ->

@@ -4,6 +4,7 @@ import dev.rondo.server.json.Json;
 import dev.rondo.server.redis.reply.RedisValue;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -23,13 +24,18 @@ import picocli.CommandLine.Spec;
     name = "hotspots",
     description = {
       "Shows the load of each node, and the cluster's hot slots and hot keys.",
-      "It also lists the largest values written since the nodes started. Request"
-          + " rates are estimates, averaged over about the last minute."
+      "It also lists the largest stored values. Request rates are estimates, averaged over about the last minute."
     },
     sortOptions = false)
 final class HotspotsCommand implements Callable<Integer> {
   private static final String OPERATIONS = "operations-per-second";
   private static final String BYTES = "bytes-per-second";
+  private static final String SEARCHED = "searched-percent";
+
+  // The nodes get about three seconds to search their data.
+  private static final int MAX_ROUNDS = 12;
+  private static final Duration ROUND = Duration.ofMillis(250);
+
   private static final List<String> NODES = List.of("address", OPERATIONS, BYTES);
   private static final List<String> SLOTS = List.of("slot", "address", OPERATIONS, BYTES);
   private static final List<String> HOT_KEYS =
@@ -58,10 +64,16 @@ final class HotspotsCommand implements Callable<Integer> {
   private final List<Map<String, Object>> hotKeys = new ArrayList<>();
   private final List<Map<String, Object>> bigKeys = new ArrayList<>();
 
+  /** Of the slowest node. */
+  private long searchedPercent;
+
   @Override
   public Integer call() throws Exception {
-    for (NodeOptions.Address address : new ClusterQueries(node).liveNodes()) {
-      ask(address);
+    List<NodeOptions.Address> live = new ClusterQueries(node).liveNodes();
+    askAll(live);
+    for (int round = 1; searchedPercent < 100 && round < MAX_ROUNDS; round++) {
+      RondoCli.sleeperOf(spec).sleep(ROUND);
+      askAll(live);
     }
     keepLargest(slots, OPERATIONS);
     keepLargest(hotKeys, OPERATIONS);
@@ -75,14 +87,28 @@ final class HotspotsCommand implements Callable<Integer> {
       all.put("slots", slots);
       all.put("hot-keys", hotKeys);
       all.put("big-keys", bigKeys);
+      all.put(SEARCHED, searchedPercent);
       out.println(Json.of(all));
     } else {
       TextTable.of(NODES, nodes).forEach(out::println);
       show("busiest slots", SLOTS, slots, out);
       show("hottest keys", HOT_KEYS, hotKeys, out);
       show("biggest values", BIG_KEYS, bigKeys, out);
+      if (searchedPercent < 100) {
+        out.printf(
+            "%nthe search for big values is %d%% complete: run this again later%n",
+            searchedPercent);
+      }
     }
     return 0;
+  }
+
+  private void askAll(List<NodeOptions.Address> live) throws IOException, InterruptedException {
+    List.of(nodes, slots, hotKeys, bigKeys).forEach(List::clear);
+    searchedPercent = 100;
+    for (NodeOptions.Address address : live) {
+      ask(address);
+    }
   }
 
   private void ask(NodeOptions.Address address) throws IOException, InterruptedException {
@@ -97,6 +123,10 @@ final class HotspotsCommand implements Callable<Integer> {
     addAll(load, "slots", address, slots);
     addAll(load, "hot-keys", address, hotKeys);
     addAll(load, "big-keys", address, bigKeys);
+    RedisValue searched = load.get(SEARCHED);
+    if (searched != null) {
+      searchedPercent = Math.min(searchedPercent, Long.parseLong(searched.toString()));
+    }
   }
 
   private void addAll(

@@ -2,12 +2,13 @@
 
 import {get} from './api.js';
 import {h} from './dom.js';
-import {bytes, capital, count, date, percent, short, whole} from './format.js';
+import {bytes, capital, count, date, duration, percent, short, whole} from './format.js';
 import {fieldsOf, keyOf, revealButton, shownKey} from './masking.js';
 import {badge, empty, heading, measure, nodeName, notice, rowsOf, section, table, withoutNodes} from './parts.js';
 
 const MAX_ROWS = 25;
-const NOTABLE_SHARE = 0.1;
+const SLOTS = 16384;
+const FORBIDDEN = 403;
 const STATES = {live: 'ok', unreadable: 'critical'};
 
 const addressOf = (key, database) => `#/key?${new URLSearchParams({...fieldsOf(key), database})}`;
@@ -38,52 +39,69 @@ function ranking(rows, field, merge) {
   return [...byKey.values()].sort((a, b) => b[field] - a[field] || (a.key < b.key ? -1 : 1)).slice(0, MAX_ROWS);
 }
 
-function prefixes(verdict, {estimate: {groups, sampled, keys, bytes: size, unseenKeys, unseenBytes}, missing}) {
-  const rows = groups.slice(0, MAX_ROWS);
-  const hasLonger = (row) => groups.some((other) => other !== row && other.database === row.database && other.prefix.startsWith(row.prefix));
-  const unseen = [
-    unseenKeys > NOTABLE_SHARE * keys && `${short(unseenKeys)} of ${short(keys)} keys`,
-    unseenBytes > NOTABLE_SHARE * size && `${bytes(unseenBytes)} of ${bytes(size)}`,
-  ].filter(Boolean);
-  return section('Prefixes', [groups.length > rows.length && `The ${rows.length} largest. `, `Estimated from a sample of about ${count(sampled, 'key')}`],
+export const isComplete = ({slots}) => slots === SLOTS;
+
+/** How a census came about, as a phrase in lower case. */
+export const basisOf = (census) => (isComplete(census)
+  ? `counted ${duration(census.ageMillis)} ago`
+  : `estimated from ${percent(Math.min(0.99, Math.floor(100 * census.slots / SLOTS) / 100))} of the slots`);
+
+function prefixes({census, readsAll}) {
+  const rows = census.rows.slice(0, MAX_ROWS);
+  const hasLonger = (row) => census.rows.some((other) => other !== row && other.database === row.database && other.prefix.startsWith(row.prefix));
+  const figure = (row, field, text) => (isComplete(census)
+    ? text(row.counted[field])
+    : [`about ${text(row.estimated[field])}`, h('small', ` (${text(row.counted[field])} counted)`)]);
+  return section('Prefixes', [census.rows.length > rows.length && `The ${rows.length} largest. `, capital(basisOf(census))],
     rows.length
       ? table([
         ['Prefix', (row) => [h('span.key.prefix', `${row.prefix}*`), hasLonger(row) && h('small', ' all others')], 'main'],
         ['Database', (row) => row.database, 'number'],
-        ['Keys', (row) => short(row.keys), 'number'],
-        ['Without TTL', (row) => percent(Math.round(100 * row.withoutTtl / Math.max(1, row.keys)) / 100), 'number'],
-        ['Average size', (row) => bytes(row.bytes / Math.max(1, row.keys)), 'number'],
-        ['Size', (row) => measure(row.bytes / Math.max(1, rows[0].bytes), bytes(row.bytes))],
+        ['Keys', (row) => figure(row, 'keys', short), 'number'],
+        ['Large keys', (row) => whole(row.largeKeys), 'number'],
+        ['Without TTL', ({estimated}) => percent(Math.round(100 * estimated.withoutTtl / estimated.keys) / 100), 'number'],
+        ['Average size', ({estimated}) => bytes(estimated.bytes / estimated.keys), 'number'],
+        ['Size', (row) => measure(row.estimated.bytes / rows[0].estimated.bytes, figure(row, 'bytes', bytes))],
       ], rows)
-      : empty(missing.length === verdict.nodes.length ? 'Sampling…' : 'The sample has no keys that you may read.'),
-    unseen.length > 0 && h('p.footnote', `The sample does not account for ${unseen.join(', and ')}. `,
-      'It can miss a few large keys, or many keys with the same hash tag.'));
+      : empty(!isComplete(census) ? 'Counting…' : readsAll ? 'There are no keys.' : 'No prefix has keys that you may read.'),
+    !isComplete(census) && h('p.footnote', 'Until all slots are counted, large keys may be missing, ',
+      'and a prefix with few keys or with one hash tag may be far off.'));
 }
 
-function lists(verdict, [data, groups]) {
+function withoutLargeKeys({census, readsAll}) {
+  if (!isComplete(census)) return 'None was found so far.';
+  if (!readsAll) return 'None of the largest keys is one that you may read.';
+  return census.rows.some((row) => row.largeKeys > 0)
+    ? 'The large keys that were counted are gone, or their names are longer than 1 KB.'
+    : 'No value is 64 KB or larger.';
+}
+
+function lists(verdict, [groups, data]) {
   const hot = ranking(rowsOf(data, (answer) => answer.hot), 'operations', (a, b) => a + b);
   const large = ranking(rowsOf(data, (answer) => answer.large), 'bytes', Math.max);
   const key = [['Key', (row) => keyLink(row.key, row.database), 'main'], ['Database', (row) => row.database, 'number']];
   const ranked = (rows, field, text) => (row) => measure(row[field] / rows[0][field], text(row[field]));
   return [
     withoutNodes(verdict, [...new Set([...data.missing, ...groups.missing])]),
-    prefixes(verdict, groups),
+    prefixes(groups),
     section('Hot keys', 'Estimated over about the last minute', hot.length
       ? table([...key, ['Busiest on', (row) => nodeName(verdict, row.node)], ['Requests per second', ranked(hot, 'operations', whole)]], hot)
       : empty('No key receives more requests than the others.')),
-    section('Large keys', 'Written since the nodes started', large.length
+    section('Large keys', isComplete(groups.census) ? 'The largest values of 64 KB or more' : 'The search is not complete', large.length
       ? table([...key, ['Type', (row) => row.type], ['Elements', (row) => whole(row.elements), 'number'], ['Size', ranked(large, 'bytes', bytes)]], large)
-      : empty('No value is 64 KB or larger.')),
+      : empty(withoutLargeKeys(groups))),
   ];
 }
 
-const refusal = (failure) => failure && notice('warning', failure.message, ' ', h('a', {href: '#/login'}, 'Log in as another user'));
+const refusal = (failure) => failure
+  && notice('warning', failure.message, ' ', failure.status === FORBIDDEN && h('a', {href: '#/login'}, 'Log in as another user'));
 
 export const keysPage = {
   title: 'Keys',
   periodMillis: 5000,
   showsFailure: true,
-  load: () => Promise.all([get('keys'), get('prefixes')]),
+  // The census comes first, because it finds the large keys.
+  load: async () => [await get('prefixes'), await get('keys')],
   view: ({verdict}, data, fields, failure) => [
     heading('Keys', 'Only keys that you have permission to read are listed. Enter a non-printable byte as \\xNN, and a backslash as \\\\. ', revealButton()),
     search({}),

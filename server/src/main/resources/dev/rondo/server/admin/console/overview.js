@@ -1,9 +1,11 @@
 // The first page: the verdict, its findings, the nodes and the graphs.
 
+import {get} from './api.js';
 import {h} from './dom.js';
-import {capital} from './format.js';
+import {capital, count} from './format.js';
 import {drawGraphs, graphSections} from './graphs.js';
 import {loadHistory} from './history.js';
+import {basisOf, isComplete} from './keys.js';
 import {card} from './node.js';
 import {finding, icon, section} from './parts.js';
 
@@ -18,19 +20,21 @@ const isUrgent = (each) => each.severity !== 'advice' || each.finding === 'flush
 export const overviewPage = {
   title: 'Overview',
   periodMillis: 5000,
-  load: loadHistory,
+  load: async () => (await Promise.all([get('count'), loadHistory()]))[0].census,
   drawn: ({verdict}) => drawGraphs(verdict, verdict.nodes),
-  view(overview) {
+  view(overview, census) {
     const {verdict} = overview;
     const advice = verdict.findings.filter((each) => !isUrgent(each));
     return [
       banner(overview),
-      section('Nodes', '', nodes(overview)),
+      section('Nodes', census?.slots > 0 && total(census), nodes(overview)),
       graphSections(verdict, verdict.nodes),
       advice.length > 0 && section('Advice', '', h('ul.card.findings', advice.map((each) => finding(verdict, each)))),
     ];
   },
 };
+
+const total = (census) => h('span', {id: 'total'}, `${isComplete(census) ? '' : 'About '}${count(census.keys, 'key')} in all, ${basisOf(census)}`);
 
 function banner({verdict, plan}) {
   const urgent = verdict.findings.filter(isUrgent);

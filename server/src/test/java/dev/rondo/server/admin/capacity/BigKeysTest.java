@@ -11,6 +11,8 @@ import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.RowVersion;
+import java.util.BitSet;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class BigKeysTest {
@@ -74,5 +76,38 @@ final class BigKeysTest {
     }
     keys.put(key("largest"), string(2 * LARGE));
     assertThat(keys.largest(1).getFirst().key()).isEqualTo(key("largest"));
+  }
+
+  @Test
+  void searchRemovesKeysThatItDidNotFindOrWhoseSlotsHaveMovedAway() {
+    List.of("found", "missing", "ofReplica", "moved")
+        .forEach(name -> keys.put(key(name), string(LARGE)));
+    BigKeys.Search search = keys.search();
+    keys.put(key("written"), string(LARGE));
+    search.found(key("found"), string(LARGE).unloaded());
+
+    search.end(
+        slotsOf("found", "missing", "written"),
+        slotsOf("found", "missing", "written", "ofReplica"));
+
+    assertThat(keys.largest(10))
+        .extracting(BigKeys.BigKey::key)
+        .containsExactlyInAnyOrder(key("found"), key("written"), key("ofReplica"));
+  }
+
+  @Test
+  void searchFromBeforeAFlushAddsNothing() {
+    BigKeys.Search search = keys.search();
+    keys.flushed();
+
+    search.found(key("flushed"), string(LARGE));
+
+    assertThat(keys.largest(10)).isEmpty();
+  }
+
+  private static BitSet slotsOf(String... names) {
+    BitSet slots = new BitSet();
+    List.of(names).forEach(name -> slots.set(key(name).slot()));
+    return slots;
   }
 }

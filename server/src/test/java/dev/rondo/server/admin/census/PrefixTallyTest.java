@@ -1,12 +1,14 @@
-package dev.rondo.server.admin.status;
+package dev.rondo.server.admin.census;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
-import dev.rondo.server.admin.doctor.Prefixes;
-import dev.rondo.server.admin.doctor.Prefixes.Group;
+import dev.rondo.server.admin.census.Prefixes.Count;
+import dev.rondo.server.admin.census.Prefixes.Group;
 import dev.rondo.server.json.Json;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -21,7 +23,7 @@ class PrefixTallyTest {
   private final Random random = new Random(1);
 
   private void add(String key) {
-    tally.add(new Key(0, key.getBytes(UTF_8)), 10, true, 1);
+    tally.add(new Key(0, key.getBytes(UTF_8)), 10, true, false);
   }
 
   private List<String> ids() {
@@ -39,7 +41,7 @@ class PrefixTallyTest {
   }
 
   private List<String> prefixes() {
-    return tally.result(0, 0).groups().stream().map(Group::prefix).toList();
+    return tally.shown().stream().map(Group::prefix).toList();
   }
 
   @ParameterizedTest
@@ -79,7 +81,7 @@ class PrefixTallyTest {
   @Test
   void rareWordsAndNamesAreNoPrefixes() {
     add("token:secret:1");
-    for (int i = 0; i <= PrefixTally.MAX_BRANCHES; i++) {
+    for (int i = 0; i <= PrefixTally.MAX_SHOWN_BRANCHES; i++) {
       String name = letters(8);
       List.of("a", "b", "c").forEach(field -> add("user:" + name + ":" + field));
     }
@@ -88,31 +90,46 @@ class PrefixTallyTest {
   }
 
   @Test
-  void limitsTheGroupsAndLosesNoKey() {
-    for (int i = 0; i < 500; i++) {
-      String name = letters(8);
-      List.of("a", "b", "c").forEach(field -> add(name + ":" + field));
+  void limitsThePrefixesAndLosesNoKey() {
+    for (int i = 0; i < 3 * PrefixTally.MAX_PREFIXES; i++) {
+      add("sess:" + i);
+      add(letters(8) + ":" + letters(8) + ":" + letters(8) + ":" + i);
+      add("sess:" + letters(8) + ":" + letters(8) + ":" + "abc:".repeat(10));
     }
 
-    assertThat(prefixes()).hasSize(PrefixTally.MAX_GROUPS + 1);
-    assertThat(tally.result(0, 0).groups().stream().mapToLong(Group::keys).sum()).isEqualTo(1500);
+    assertThat(tally.reported()).hasSizeLessThanOrEqualTo(PrefixTally.MAX_PREFIXES + 1);
+    assertThat(tally.shown())
+        .extracting(Group::prefix, group -> group.all().keys())
+        .containsExactly(
+            tuple("sess:", 6L * PrefixTally.MAX_PREFIXES),
+            tuple("", 3L * PrefixTally.MAX_PREFIXES));
   }
 
   @Test
   void eachKeyCountsOnceInItsLongestPrefix() {
-    for (String key : List.of("app:cart:1", "app:cart:2", "app:cart:3", "app:version")) {
-      tally.add(new Key(2, key.getBytes(UTF_8)), 100, key.endsWith("1"), 10);
+    for (String key : List.of("app:cart:1", "app:cart:2", "app:version")) {
+      tally.add(new Key(2, key.getBytes(UTF_8)), 100, key.endsWith("1"), key.endsWith("2"));
     }
-    Prefixes own = tally.result(45, 3900);
 
-    assertThat(Json.of(own))
+    assertThat(Json.of(new Prefixes(tally.reported(), 7, 9, 50)))
         .isEqualTo(
             """
-            {"groups":[{"database":2,"prefix":"app:cart:","keys":30,"bytes":3000,"without-ttl":20},\
-            {"database":2,"prefix":"app:","keys":10,"bytes":1000,"without-ttl":10}],\
-            "sampled":4,"keys":45,"bytes":3900,"unseen-keys":5,"unseen-bytes":0}\
+            {"groups":[{"database":2,"words":["app:","cart:"],\
+            "small":{"keys":1,"bytes":100,"without-ttl":0},"large":{"keys":1,"bytes":100,"without-ttl":1}},\
+            {"database":2,"words":["app:"],\
+            "small":{"keys":1,"bytes":100,"without-ttl":1},"large":{"keys":0,"bytes":0,"without-ttl":0}}],\
+            "slots":7,"own-slots":9,"age-millis":50}\
             """);
-    assertThat(Prefixes.ofCluster(List.of(own, own), 2, _ -> true).groups())
-        .isEqualTo(own.groups());
+  }
+
+  @Test
+  void countInProgressExtrapolatesOnlySmallKeys() {
+    Group group = new Group(0, List.of("shop:"), new Count(1, 20, 0), new Count(1, 1_000_000, 1));
+    Prefixes node = new Prefixes(List.of(group), Slots.COUNT / 20, Slots.COUNT / 2, 0);
+
+    assertThat(ClusterKeys.of(List.of(node, node), _ -> true).rows())
+        .containsExactly(
+            new ClusterKeys.Row(
+                0, "shop:", new Count(22, 2_000_400, 2), new Count(4, 2_000_040, 2), 2));
   }
 }
