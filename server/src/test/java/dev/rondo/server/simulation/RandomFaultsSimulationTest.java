@@ -38,6 +38,7 @@ final class RandomFaultsSimulationTest {
     expiries.start(visitors::mayHaveLostKeys);
     faults.beforeStep = expiries::burst;
     simulation.runFor(Duration.ofSeconds(1));
+    visitors.awaitSessions();
     try {
       for (int round = 0; round < 3 - deployment.regions().size(); round++) {
         faults.round(round);
@@ -77,6 +78,7 @@ final class RandomFaultsSimulationTest {
     SharedCounters counters = new SharedCounters(cluster, deployment.isSloppy());
     RandomFaults faults = new RandomFaults(cluster, visitors, outsiders);
     simulation.runFor(Duration.ofSeconds(1));
+    visitors.awaitSessions();
     int rounds = Effort.of(3, 4) - deployment.regions().size(); // regions need more CPU time
     try {
       for (int round = 0; round < rounds; round++) {

@@ -96,6 +96,16 @@ final class Visitors {
     return true;
   }
 
+  /** Waits until all replicas have the sessions, which takes seconds across a narrow WAN. */
+  void awaitSessions() {
+    Ring ring = cluster.member(0).node().ring();
+    cluster.simulation.runUntil(
+        "the sessions are stored",
+        Duration.ofSeconds(30),
+        () ->
+            sessions.stream().allMatch(session -> isOnAllReplicas(session.keys.getFirst(), ring)));
+  }
+
   private boolean mayBePurged(Key key) {
     long nowNanos = cluster.simulation.nowNanos();
     return Duration.ofNanos(nowNanos - deletedNanos.getOrDefault(key, nowNanos)).toMillis()
