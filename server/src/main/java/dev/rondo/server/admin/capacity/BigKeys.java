@@ -30,6 +30,10 @@ public final class BigKeys implements PutListener {
   private static final int MAX_KEY_BYTES = 1024;
 
   private final Map<Key, BigKey> found = new ConcurrentHashMap<>();
+
+  /** The keys that were listed before a flush, until a search has ended. */
+  private final Set<Key> doubtful = ConcurrentHashMap.newKeySet();
+
   private volatile long minBytes = MIN_BYTES;
 
   /** Null before the first search, and after a flush. */
@@ -100,6 +104,8 @@ public final class BigKeys implements PutListener {
   @Override
   public synchronized void flushed() {
     search = null;
+    // The event names no database, so a search checks which of these keys are left.
+    found.keySet().stream().limit(Math.max(0, MAX_KEYS - doubtful.size())).forEach(doubtful::add);
     found.clear();
     minBytes = MIN_BYTES;
   }
@@ -131,6 +137,11 @@ public final class BigKeys implements PutListener {
       return equals(search);
     }
 
+    /** The keys to look at first: a flush has taken them off the list, but may have left them. */
+    public List<Key> doubtful() {
+      return List.copyOf(doubtful);
+    }
+
     /** Whether a value of this size belongs on the list. */
     public boolean wants(long bytes) {
       return bytes >= minBytes;
@@ -152,9 +163,12 @@ public final class BigKeys implements PutListener {
      * @param stored all slots of this node
      */
     public void end(BitSet searched, BitSet stored) {
-      for (Key key : unconfirmed) {
-        if (isCurrent() && (searched.get(key.slot()) || !stored.get(key.slot()))) {
-          found.remove(key);
+      synchronized (BigKeys.this) {
+        if (isCurrent()) {
+          doubtful.clear();
+          unconfirmed.stream()
+              .filter(key -> searched.get(key.slot()) || !stored.get(key.slot()))
+              .forEach(found::remove);
         }
       }
     }

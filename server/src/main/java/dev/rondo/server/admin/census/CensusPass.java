@@ -13,6 +13,9 @@ import java.time.InstantSource;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,7 +60,22 @@ final class CensusPass {
   }
 
   void start() {
-    nextBlock();
+    recheck(search.doubtful().iterator());
+  }
+
+  /** Lists the large keys that a flush has left, before the scan reaches them. */
+  private void recheck(Iterator<Key> keys) {
+    if (keys.hasNext()) {
+      Key key = keys.next();
+      step(
+          new Share.Block(key.slot(), key.slot()),
+          ScanChunk.cursorAt(key.slot(), key.hash()),
+          1,
+          this::offer,
+          _ -> recheck(keys));
+    } else {
+      nextBlock();
+    }
   }
 
   CompletableFuture<Boolean> end() {
@@ -102,49 +120,68 @@ final class CensusPass {
   }
 
   private void read(Share.Block block, long cursor) {
+    step(
+        block,
+        cursor,
+        ROWS_OF_STEP,
+        this::count,
+        next -> {
+          if (next == ScanChunk.END) {
+            slots += block.last() - block.first() + 1;
+            nextBlock();
+          } else {
+            read(block, next);
+          }
+        });
+  }
+
+  /** Passes the live keys of a chunk to a reader, and then the cursor after it to the next step. */
+  private void step(
+      Share.Block block, long cursor, int rows, BiConsumer<Key, Entry> reader, LongConsumer next) {
     if (!search.isCurrent()) {
       end.complete(false);
       return;
     }
     account.whenDue(() -> {
       long beganNanos = System.nanoTime();
+      CompletableFuture<ScanChunk> read = new CompletableFuture<>();
+      var _ =
+          read.thenAccept(
+                  chunk -> {
+                    long nowMillis = clock.millis();
+                    for (ScanChunk.Row row : chunk.rows()) {
+                      Entry head = row.entry();
+                      if (!row.key().isHidden() && !head.isUnreadable() && head.isLive(nowMillis)) {
+                        reader.accept(row.key(), head);
+                      }
+                    }
+                    account.spend(
+                        System.nanoTime()
+                            - beganNanos); // with the disk's time, which is scarce too
+                    next.accept(chunk.nextCursor());
+                  })
+              .exceptionally(this::fail);
       store.scanSlots(
           block.first(),
           block.last(),
           cursor,
-          ROWS_OF_STEP,
-          Completions.of(chunk -> count(block, chunk, beganNanos), this::fail));
+          rows,
+          Completions.of(read::complete, read::completeExceptionally));
     });
   }
 
-  private void count(Share.Block block, ScanChunk chunk, long beganNanos) {
-    try {
-      long nowMillis = clock.millis();
-      chunk.rows().forEach(row -> count(row.key(), row.entry(), nowMillis));
-    } catch (RuntimeException e) {
-      fail(e);
-      return;
-    }
-    account.spend(System.nanoTime() - beganNanos); // with the time of the disk, which is scarce too
-    if (chunk.nextCursor() == ScanChunk.END) {
-      slots += block.last() - block.first() + 1;
-      nextBlock();
-    } else {
-      read(block, chunk.nextCursor());
-    }
-  }
-
-  private void count(Key key, Entry head, long nowMillis) {
-    if (key.isHidden() || head.isUnreadable() || !head.isLive(nowMillis)) {
-      return;
-    }
+  private void count(Key key, Entry head) {
     long bytes = head.elements().weightBytes();
     tally.add(
         key,
         key.bytes().length + bytes,
         head.endMillis() != Entry.NO_EXPIRY,
         bytes >= BigKeys.MIN_BYTES);
-    if (search.wants(bytes)) {
+    offer(key, head);
+  }
+
+  private void offer(Key key, Entry head) {
+    if (search.wants(head.elements().weightBytes())) {
       search.found(key, head);
       if (head.type() != DataType.STRING) { // only the contents have the number of elements
         store.bulkReads().peek(key, whole -> search.found(key, whole));
@@ -152,8 +189,9 @@ final class CensusPass {
     }
   }
 
-  private void fail(Throwable cause) {
+  private @Nullable Void fail(Throwable cause) {
     LOG.debug("the census begins again at the next question", cause);
     end.complete(false);
+    return null;
   }
 }

@@ -44,7 +44,7 @@ export const isComplete = ({slots}) => slots === SLOTS;
 /** How a census came about, as a phrase in lower case. */
 export const basisOf = (census) => (isComplete(census)
   ? `counted ${duration(census.ageMillis)} ago`
-  : `estimated from ${percent(Math.min(0.99, Math.floor(100 * census.slots / SLOTS) / 100))} of the slots`);
+  : `estimated from ${percent(Math.min(0.99, Number((census.slots / SLOTS).toPrecision(2))))} of the slots`);
 
 function prefixes({census, readsAll}) {
   const rows = census.rows.slice(0, MAX_ROWS);

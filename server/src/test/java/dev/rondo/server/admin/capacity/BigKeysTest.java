@@ -105,6 +105,19 @@ final class BigKeysTest {
     assertThat(keys.largest(10)).isEmpty();
   }
 
+  @Test
+  void keysFromBeforeAFlushAreCheckedFirstUntilASearchHasEnded() {
+    keys.put(key("large"), string(LARGE));
+    keys.flushed();
+    keys.flushed();
+
+    BigKeys.Search search = keys.search();
+    assertThat(search.doubtful()).containsExactly(key("large"));
+
+    search.end(slotsOf(), slotsOf());
+    assertThat(keys.search().doubtful()).isEmpty();
+  }
+
   private static BitSet slotsOf(String... names) {
     BitSet slots = new BitSet();
     List.of(names).forEach(name -> slots.set(key(name).slot()));
