@@ -204,6 +204,13 @@ final class ExpiryEvents {
         lastFailedNanos.put(member, now);
       }
     }
+    for (SimMember lost : cluster.left) { // it has failed until a plan has replaced it
+      if (running.stream()
+          .map(member -> member.node().ring())
+          .anyMatch(ring -> ring != null && ring.contains(lost.id()))) {
+        lastFailedNanos.put(lost, now);
+      }
+    }
     boolean isPostponed = running.stream().map(SimMember::node).anyMatch(ExpiryEvents::lags);
     for (Session session : sessions.values()) {
       if (now < session.dueNanos) {
