@@ -1,11 +1,14 @@
 package dev.rondo.server.acl;
 
+import java.util.concurrent.atomic.AtomicLong;
+
 /**
  * A live reference to a user. All clients of the user share it, so they see each change at once.
  * Thread-safe.
  */
 public final class Account {
   private final String name;
+  private final AtomicLong credentialChanges = new AtomicLong();
   private volatile User user;
   private volatile boolean unrestricted;
 
@@ -24,9 +27,25 @@ public final class Account {
   }
 
   void change(User changed) {
+    User before = user;
     // the user first: a check that finds the flag off then reads the new permissions
     user = changed;
     unrestricted = changed.mayDoEverything();
+    if (!changed.hasSameCredentials(before)) {
+      credentialsChanged();
+    }
+  }
+
+  void credentialsChanged() {
+    credentialChanges.incrementAndGet();
+  }
+
+  /**
+   * Grows whenever the user is deleted, disabled, enabled or given other passwords, so it also
+   * reveals a change that was undone.
+   */
+  public long credentialChanges() {
+    return credentialChanges.get();
   }
 
   public String name() {

@@ -192,7 +192,9 @@ public final class SharedUsers implements Users.Journal, Sharing {
 
   @GuardedBy("users")
   private void decodeChanges() {
-    Map<String, Item> items = versions.merged();
+    Map<String, Item> items =
+        versions.merged(
+            name -> Optional.ofNullable(users.find(name)).ifPresent(Account::credentialsChanged));
     items.forEach((name, item) -> {
       if (!item.equals(decoded.get(name))) {
         String rules = item.text();
@@ -235,12 +237,15 @@ public final class SharedUsers implements Users.Journal, Sharing {
       history.add(
           name, User.unrestricted()); // its state until now, which ACL SAVE may have written
     }
+    Account account = users.find(name);
     Stream<User> before =
         Stream.concat(
-            Stream.ofNullable(stored.get(name)),
-            Stream.ofNullable(users.find(name)).map(Account::user));
-    versions.put(
-        name, user == null ? null : user.rules(), UserVersion.subjects(before, rules, user));
+            Stream.ofNullable(stored.get(name)), Stream.ofNullable(account).map(Account::user));
+    Set<String> revoked = new HashSet<>(UserVersion.subjects(before, rules, user));
+    if (user == null || account == null || !user.hasSameCredentials(account.user())) {
+      revoked.add(UserVersion.LOGINS);
+    }
+    versions.put(name, user == null ? null : user.rules(), revoked);
     history.add(name, user);
     ignored.remove(name);
   }

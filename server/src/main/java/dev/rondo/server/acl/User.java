@@ -56,6 +56,11 @@ public record User(
     return (noPassword || !other.noPassword) && passwords.containsAll(other.passwords);
   }
 
+  /** Whether another definition admits the same logins, whatever its permissions. */
+  boolean hasSameCredentials(User other) {
+    return enabled == other.enabled && hasPasswordsOf(other) && other.hasPasswordsOf(this);
+  }
+
   /** Whether it may do everything, also what later versions add. */
   public boolean mayDoEverything() {
     return selectors.getFirst().allowsEverything();

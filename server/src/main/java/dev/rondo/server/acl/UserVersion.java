@@ -20,14 +20,20 @@ import org.jspecify.annotations.Nullable;
  * others of the same node.
  *
  * @param seen a version vector: for each node, the time of its latest change that this one includes
- * @param revoked when this node last revoked each subject: a {@link Part}, one password, or {@link
- *     #OTHER_PASSWORDS}
+ * @param revoked when this node last revoked each subject: a {@link Part}, one password, {@link
+ *     #OTHER_PASSWORDS} or {@link #LOGINS}
  * @param rules of the whole user after the change; null if it was deleted
  */
 public record UserVersion(
     String node, Map<String, Long> seen, Map<String, Long> revoked, @Nullable String rules) {
   /** The subject of a change that replaces the passwords with new ones. */
   private static final String OTHER_PASSWORDS = "OTHER_PASSWORDS";
+
+  /**
+   * The subject of each change of credentials. Merging ignores it. It tells a node of a change that
+   * was undone before it arrived there.
+   */
+  static final String LOGINS = "LOGINS";
 
   private static final int MAX_REVOKED_PASSWORDS = 32;
 

@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,8 +58,10 @@ final class UserVersions {
   /**
    * Merges the versions that have arrived, and returns the items of all users. The caller must put
    * them into effect.
+   *
+   * @param credentialsChanged receives the name of each user whose credentials another node changed
    */
-  Map<String, Item> merged() {
+  Map<String, Item> merged(Consumer<String> credentialsChanged) {
     Items now = metadata.items();
     Items changes = Items.EMPTY;
     for (Map.Entry<String, Item> user : now.in(Namespace.USERS).entrySet()) {
@@ -67,11 +71,23 @@ final class UserVersions {
               && now.versionsOf(name).equals(applied.versionsOf(name));
       if (!isKnown && !now.versionsOf(name).isEmpty()) {
         changes = changes.merge(corrections(now, name, user.getValue()));
+        if (!credentialChanges(now, name).equals(credentialChanges(applied, name))) {
+          credentialsChanged.accept(name);
+        }
       }
     }
     metadata.add(changes);
     applied = now.merge(changes);
     return applied.in(Namespace.USERS);
+  }
+
+  /** When each node last changed the credentials of a user. */
+  private static Map<String, Long> credentialChanges(Items items, String name) {
+    return decode(items, name).stream()
+        .filter(version -> version.revoked().containsKey(UserVersion.LOGINS))
+        .collect(
+            Collectors.toMap(
+                UserVersion::node, version -> version.revoked().get(UserVersion.LOGINS)));
   }
 
   private Items corrections(Items all, String name, Item item) {

@@ -12,6 +12,7 @@ import dev.rondo.storage.Effort;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -84,6 +85,34 @@ final class RevocationTest {
 
   private static Set<String> setOf(String words) {
     return words.isEmpty() ? Set.of() : Set.of(words.split(" "));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          off; on,                    true
+          >new <old; >old <new,       true
+          nopass; >old,               true
+          delete; on >old,            true
+          off; on; +del,              true
+          -set; resetkeys,            false
+          on >old,                    false
+          reset on >old ~a +get,      false
+          """)
+  void aNodeLearnsOfChangedCredentialsEvenIfTheChangeWasUndoneBeforeItArrived(
+      String commands, boolean endsLogins) throws RuleException {
+    Node changing = new Node(1, 1000).run(START);
+    Node other = new Node(2, 9000).pull(changing);
+    Account account = Objects.requireNonNull(other.users.find("u"));
+    long before = account.credentialChanges();
+
+    other.pull(changing.run(commands));
+    long after = account.credentialChanges();
+    assertThat(after != before).isEqualTo(endsLogins);
+
+    other.pull(changing.run("&b")).pull(changing.pull(other.run("~b")));
+    assertThat(account.credentialChanges()).isEqualTo(after);
   }
 
   @ParameterizedTest

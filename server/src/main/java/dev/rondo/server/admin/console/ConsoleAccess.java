@@ -8,6 +8,7 @@ import dev.rondo.server.acl.AccessLog;
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.acl.User;
 import dev.rondo.server.acl.Users;
+import dev.rondo.server.admin.doctor.KeyText;
 import dev.rondo.server.audit.AuditLog;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.access.AccessControl;
@@ -52,9 +53,14 @@ public final class ConsoleAccess {
    * @param user null while a login is needed
    * @param takesPassword false if a password would need TLS, which this connection has not
    * @param tlsPort where the console has TLS; 0 for nowhere
+   * @param whyEnded null unless the browser has sent the token of a login that has ended
    */
   public record State(
-      @Nullable String user, boolean isLoggedIn, boolean takesPassword, long tlsPort) {}
+      @Nullable String user,
+      boolean isLoggedIn,
+      boolean takesPassword,
+      long tlsPort,
+      @Nullable String whyEnded) {}
 
   /**
    * @param random makes tokens, so it must be secure
@@ -77,22 +83,33 @@ public final class ConsoleAccess {
 
   State state(ApiRequest request) {
     return new State(
-        find(request).map(Account::name).orElse(null),
+        find(request).map(ConsoleAccess::nameOf).orElse(null),
         logins.find(request.token()).isPresent(),
         takesPassword(request),
-        config.get(MonitoringSettings.CONSOLE_TLS_PORT));
+        config.get(MonitoringSettings.CONSOLE_TLS_PORT),
+        logins.whyEnded(request.token()));
+  }
+
+  private static String nameOf(Account account) {
+    return KeyText.of(Bytes.of(account.name()));
   }
 
   /** The user of a request. */
   Account account(ApiRequest request) {
-    return find(request).orElseThrow(() -> new HttpError(HTTP_UNAUTHORIZED, "Log in first."));
+    return find(request)
+        .orElseThrow(() ->
+            new HttpError(
+                HTTP_UNAUTHORIZED,
+                Objects.requireNonNullElse(logins.whyEnded(request.token()), "Log in first.")));
   }
 
+  /** An ended login does not become one of the default user, because its user would not notice. */
   private Optional<Account> find(ApiRequest request) {
-    return logins
-        .find(request.token())
-        .or(() -> Optional.of(users.defaultAccount()).filter(Account::needsNoPassword))
-        .filter(account -> !account.needsNoPassword() || admitsWithoutPassword(request));
+    Optional<Account> found =
+        request.token().isEmpty()
+            ? Optional.of(users.defaultAccount()).filter(Account::needsNoPassword)
+            : logins.find(request.token());
+    return found.filter(account -> !account.needsNoPassword() || admitsWithoutPassword(request));
   }
 
   /**
@@ -128,27 +145,32 @@ public final class ConsoleAccess {
     }
     byte[] name =
         (request.text("user").isEmpty() ? User.DEFAULT : request.text("user")).getBytes(UTF_8);
+    // read first, so that a change during the check of the password ends the login
+    long credentialChanges =
+        Optional.ofNullable(users.find(Bytes.text(name)))
+            .map(Account::credentialChanges)
+            .orElse(0L);
     Account account = users.authenticate(name, request.text("password").getBytes(UTF_8));
     if (account == null) {
-      audit.loginRefused(Bytes.text(name), request.address(), LOGIN);
-      log.add(
-          new AccessLog.Refusal(
-              AccessLog.Reason.AUTH,
-              AccessLog.Context.TOPLEVEL,
-              "AUTH",
-              Bytes.text(name),
-              request.toString()));
+      logRefusal(Bytes.text(name), request);
       throw new HttpError(
           HTTP_UNAUTHORIZED, "The user or the password is wrong, or the user is disabled.");
     }
     if (account.needsNoPassword() && !admitsWithoutPassword(request)) {
-      audit.loginRefused(account.name(), request.address(), LOGIN);
+      logRefusal(account.name(), request);
       throw new HttpError(
           HTTP_FORBIDDEN,
           "A user without a password can log in only at localhost, an IP address or a name in console-hosts, and in protected mode only from the node's machine. Set requirepass, or log in as a user with a password.");
     }
     audit.succeeded(account.name(), request.address(), LOGIN, List.of());
-    return logins.begin(account);
+    return logins.begin(account, credentialChanges);
+  }
+
+  private void logRefusal(String user, ApiRequest request) {
+    audit.loginRefused(user, request.address(), LOGIN);
+    log.add(
+        new AccessLog.Refusal(
+            AccessLog.Reason.AUTH, AccessLog.Context.TOPLEVEL, "AUTH", user, request.toString()));
   }
 
   void logOut(ApiRequest request) {
@@ -173,7 +195,7 @@ public final class ConsoleAccess {
           denial.reason() == AccessLog.Reason.KEY
               ? mayNotRead(account)
               : "The user %s needs the permission +%s for this page."
-                  .formatted(account.name(), spec.name()));
+                  .formatted(nameOf(account), spec.name()));
     }
     return account;
   }
@@ -188,7 +210,7 @@ public final class ConsoleAccess {
   }
 
   private static String mayNotRead(Account account) {
-    return "The user %s may not read this key.".formatted(account.name());
+    return "The user %s may not read this key.".formatted(nameOf(account));
   }
 
   int databases() {

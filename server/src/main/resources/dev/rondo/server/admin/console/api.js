@@ -48,10 +48,12 @@ export async function logIn(user, password) {
   sessionStorage.setItem(TOKEN, token);
 }
 
+export const forgetLogin = () => sessionStorage.removeItem(TOKEN);
+
 export async function logOut() {
   try {
     await request('logout', {method: 'POST'});
   } finally {
-    sessionStorage.removeItem(TOKEN);
+    forgetLogin();
   }
 }

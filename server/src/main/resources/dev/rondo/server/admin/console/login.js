@@ -3,7 +3,9 @@ import {h, render} from './dom.js';
 import {notice} from './parts.js';
 
 export function loginPage(session, done) {
-  return h('div.card.login', h('h1', 'Log in'), session.takesPassword ? form(done) : needsTls(session));
+  return h('div.card.login', h('h1', 'Log in'),
+    session.whyEnded && notice('warning', session.whyEnded),
+    session.takesPassword ? form(done) : needsTls(session));
 }
 
 function form(done) {

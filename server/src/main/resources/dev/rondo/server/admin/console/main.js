@@ -1,7 +1,7 @@
 // Chooses the page, and keeps it and the verdict up to date.
 
 import {clientsPage, eventsPage, slowPage} from './activity.js';
-import {Failure, get, getOverview, logOut} from './api.js';
+import {Failure, forgetLogin, get, getOverview, logOut} from './api.js';
 import {h, render} from './dom.js';
 import {time} from './format.js';
 import {keyPage, keysPage} from './keys.js';
@@ -104,6 +104,7 @@ async function askVerdict() {
   try {
     const isFirst = !session;
     session ??= await get('session');
+    if (session.whyEnded) forgetLogin();
     if (session.user) {
       if (isFirst) follow(route);
       overview = await getOverview();
