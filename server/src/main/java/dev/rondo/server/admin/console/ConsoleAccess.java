@@ -186,7 +186,7 @@ public final class ConsoleAccess {
    */
   Account mayRun(ApiRequest request, String... command) {
     Account account = account(request);
-    byte[][] arguments = Stream.of(command).map(Bytes::of).toArray(byte[][]::new);
+    byte[][] arguments = argumentsOf(command);
     CommandSpec spec = Objects.requireNonNull(commands.resolve(arguments));
     Denial denial = AccessControl.denial(account.user(), spec, arguments);
     if (denial != null) {
@@ -198,6 +198,17 @@ public final class ConsoleAccess {
                   .formatted(nameOf(account), spec.name()));
     }
     return account;
+  }
+
+  /** Whether a user may see who did something, as the events and ACL LOG show it. */
+  boolean maySeeWho(Account account) {
+    byte[][] arguments = argumentsOf("ACL", "LOG");
+    CommandSpec spec = Objects.requireNonNull(commands.resolve(arguments));
+    return AccessControl.denial(account.user(), spec, arguments) == null;
+  }
+
+  private static byte[][] argumentsOf(String... command) {
+    return Stream.of(command).map(Bytes::of).toArray(byte[][]::new);
   }
 
   /** Refuses the request unless its user may read a key and its metadata. */

@@ -105,7 +105,7 @@ public final class ConsoleApi {
   }
 
   Overview overview(ApiRequest request) {
-    access.account(request);
+    boolean showsWho = access.maySeeWho(access.account(request));
     doctor.refresh().join();
     Survey survey = doctor.survey();
     Map<String, Stats> figures = new HashMap<>();
@@ -129,7 +129,7 @@ public final class ConsoleApi {
                     its.background())));
     Layout.Change change = survey.layout().change();
     return new Overview(
-        Verdict.of(survey),
+        Verdict.of(survey, showsWho),
         figures,
         change == null ? null : change.kind(),
         survey.layout().describeChange(Layout.Node::label).orElse(null));
@@ -192,7 +192,9 @@ public final class ConsoleApi {
   }
 
   Answers<Activity.SlowCommands> slowCommands(ApiRequest request) {
-    Predicate<String> isVisible = keysOf(access.mayRun(request, "SLOWLOG", "GET"));
+    Account account = access.mayRun(request, "SLOWLOG", "GET");
+    Predicate<String> isVisible = keysOf(account);
+    boolean showsWho = access.maySeeWho(account);
     return askAll(
         Topic.SLOW,
         List.of(),
@@ -206,14 +208,18 @@ public final class ConsoleApi {
                             slow.micros(),
                             slow.command(),
                             slow.keys().stream().filter(isVisible).toList(),
-                            slow.client(),
-                            slow.clientName()))
+                            showsWho ? slow.client() : "",
+                            showsWho ? slow.clientName() : ""))
                     .toList()));
   }
 
   Answers<Activity.Clients> clients(ApiRequest request) {
-    access.mayRun(request, "CLIENT", "LIST");
-    return askAll(Topic.CLIENTS, List.of(), Activity.Clients.class, clients -> clients);
+    boolean showsWho = access.maySeeWho(access.mayRun(request, "CLIENT", "LIST"));
+    return askAll(
+        Topic.CLIENTS,
+        List.of(),
+        Activity.Clients.class,
+        clients -> showsWho ? clients : clients.withoutCommands());
   }
 
   KeyDetails key(ApiRequest request) {

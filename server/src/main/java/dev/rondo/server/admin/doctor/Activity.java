@@ -59,7 +59,25 @@ public final class Activity {
       String lastCommand) {}
 
   /** The answer to {@link Topic#CLIENTS}: the busiest ones. */
-  public record Clients(long connected, List<Client> clients) {}
+  public record Clients(long connected, List<Client> clients) {
+    /** The connections without their last commands, which tell who did something. */
+    public Clients withoutCommands() {
+      return new Clients(
+          connected,
+          clients.stream()
+              .map(each ->
+                  new Client(
+                      each.address,
+                      each.name,
+                      each.user,
+                      each.library,
+                      each.ageMillis,
+                      each.idleMillis,
+                      each.commands,
+                      ""))
+              .toList());
+    }
+  }
 
   /**
    * The answer to {@link Topic#KEY}.

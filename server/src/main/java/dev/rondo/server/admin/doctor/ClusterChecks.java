@@ -38,13 +38,13 @@ final class ClusterChecks {
     this.findings = findings;
   }
 
-  static void run(Survey survey, Consumer<Finding> findings) {
+  static void run(Survey survey, boolean showsWho, Consumer<Finding> findings) {
     ClusterChecks checks = new ClusterChecks(survey, findings);
     Optional.ofNullable(survey.layout().change()).ifPresent(checks::change);
     checks.bootstrap();
     checks.settings();
     checks.secrets();
-    checks.credentials();
+    checks.credentials(showsWho);
     checks.bus();
     checks.backups();
     checks.versions();
@@ -162,7 +162,7 @@ final class ClusterChecks {
     }
   }
 
-  private void credentials() {
+  private void credentials(boolean showsWho) {
     List<String> users =
         answers.values().stream()
             .flatMap(facts -> Stream.ofNullable(facts.outdatedUsers()))
@@ -174,8 +174,12 @@ final class ClusterChecks {
         .ifPresent(nodes ->
             findings.accept(
                 Check.CREDENTIALS_OUTDATED.found(
-                    "The configuration of %s is not in effect for these users: %s."
-                        .formatted(nodes, Words.list(users)),
+                    "The configuration of %s is not in effect for %s."
+                        .formatted(
+                            nodes,
+                            showsWho
+                                ? "these users: " + Words.list(users)
+                                : Words.count(users.size(), "user")),
                     "The cluster's last change wins. Update the file or Secret before the next restart, or enforce it with ACL LOAD or rondo config set requirepass.",
                     "")));
   }

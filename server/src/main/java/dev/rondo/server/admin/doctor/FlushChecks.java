@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 final class FlushChecks {
   private FlushChecks() {}
 
-  static void run(Survey survey, Consumer<Finding> findings) {
+  static void run(Survey survey, boolean showsWho, Consumer<Finding> findings) {
     List<List<FlushReport>> ofNodes = new ArrayList<>();
     int replicas = 1;
     for (Facts facts : survey.answers().values()) {
@@ -34,6 +34,7 @@ final class FlushChecks {
             open.stream().limit(1),
             open.stream().max(Comparator.comparingLong(each -> each.flush().keys())).stream())
         .distinct()
+        .map(report -> showsWho ? report : new FlushReport(report.flush(), null, null, false))
         .forEach(report -> findings.accept(finding(report, survey.nowMillis())));
   }
 

@@ -64,6 +64,15 @@ public record Verdict(
 
   /** Computes the verdict. */
   public static Verdict of(Survey survey) {
+    return of(survey, true);
+  }
+
+  /**
+   * Computes the verdict for a user who may lack permissions.
+   *
+   * @param showsWho whether findings may name users and the addresses of clients
+   */
+  public static Verdict of(Survey survey, boolean showsWho) {
     Layout layout = survey.layout();
     Quorums quorums = new Quorums(layout, survey.minReplicas());
     Quorums majorities = new Quorums(layout);
@@ -87,8 +96,8 @@ public record Verdict(
       findings.add(noSpareReplica(layout, atRisk, quorums.slotsLost(layout.ids(_ -> true), 1) > 0));
     }
     new RegionChecks(survey, findings::add).run();
-    FlushChecks.run(survey, findings::add);
-    ClusterChecks.run(survey, findings::add);
+    FlushChecks.run(survey, showsWho, findings::add);
+    ClusterChecks.run(survey, showsWho, findings::add);
     SetupChecks.run(survey, findings::add);
     findings.sort(Comparator.comparing(Finding::severity));
 

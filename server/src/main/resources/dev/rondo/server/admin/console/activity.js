@@ -10,7 +10,7 @@ const MAX_ROWS = 100;
 const FEW_ROWS = 10;
 
 const command = (name) => h('code', name.toUpperCase().replace('|', ' ') || '–');
-const client = (address, name) => h('span.client', name ? [h('span.name', name), h('small', address)] : address);
+const client = (address, name) => h('span.client', name ? [h('span.name', name), h('small', address)] : address || '–');
 
 /** An event names its node by name or by id, and the node may have left. */
 function recorder(verdict, name) {
