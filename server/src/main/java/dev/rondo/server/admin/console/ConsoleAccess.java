@@ -22,6 +22,7 @@ import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.config.TlsSettings;
 import dev.rondo.storage.key.Key;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -222,6 +223,22 @@ public final class ConsoleAccess {
 
   private static String mayNotRead(Account account) {
     return "The user %s may not read this key.".formatted(nameOf(account));
+  }
+
+  /** The options that {@code rondo} needs besides this node's address, with placeholders. */
+  List<String> commandOptions() {
+    List<String> options = new ArrayList<>();
+    if (config.get(NetworkSettings.PORT) == 0 && config.get(TlsSettings.PORT) != 0) {
+      options.add("--tls");
+    }
+    Account usual = users.defaultAccount();
+    if (!usual.user().enabled() || !usual.isUnrestricted()) {
+      options.add("--user USER");
+    }
+    if (!users.protectsNothing()) {
+      options.add("--password PASSWORD");
+    }
+    return options;
   }
 
   int databases() {

@@ -48,12 +48,14 @@ public final class ConsoleApi {
    * @param figures by the id of each node that answered
    * @param change the kind of the change of the ring; null for none
    * @param plan that change in words, with its nodes
+   * @param commandOptions what the command of a finding needs to connect
    */
   public record Overview(
       Verdict verdict,
       Map<String, Stats> figures,
       @Nullable String change,
-      @Nullable String plan) {}
+      @Nullable String plan,
+      List<String> commandOptions) {}
 
   /** Those facts of a node that every user may see. */
   public record Stats(
@@ -132,7 +134,8 @@ public final class ConsoleApi {
         Verdict.of(survey, showsWho),
         figures,
         change == null ? null : change.kind(),
-        survey.layout().describeChange(Layout.Node::label).orElse(null));
+        survey.layout().describeChange(Layout.Node::label).orElse(null),
+        access.commandOptions());
   }
 
   SlotReplicas ring(ApiRequest request) {

@@ -158,7 +158,7 @@ final class ClusterChecks {
                           .map(Words::list)
                           .collect(Collectors.joining(" differ from those of "))),
               "Some nodes refuse clients that others admit. ACL SETUSER changes a user on all nodes, and this sets one password:",
-              "rondo config set requirepass PASSWORD"));
+              "rondo config set requirepass NEW-PASSWORD"));
     }
   }
 

@@ -130,7 +130,7 @@ final class NodeOptions {
 
   /**
    * Adds the connection options of a command line to a command that is suggested to its user, if
-   * that command asks a node. The password is never printed.
+   * that command asks a node. A placeholder stands for the password.
    */
   static String addressed(String suggested, CommandSpec running) {
     if (!ASKS_A_NODE.matcher(suggested).lookingAt()) {
@@ -143,6 +143,8 @@ final class NodeOptions {
         if (!option.typeInfo().isBoolean()) {
           command.append(' ').append(quoted(option.originalStringValues().getFirst()));
         }
+      } else if (option.longestName().equals("--password")) {
+        command.append(" --password PASSWORD");
       }
     }
     return command.toString();

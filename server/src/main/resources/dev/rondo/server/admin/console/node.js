@@ -35,7 +35,7 @@ export const nodePage = {
         [node.dataCentre && `Data centre ${node.dataCentre}`, node.rack && `Rack ${node.rack}`].filter(Boolean).map((text) => `${text} · `),
         h('a', {href: `#/clients?node=${id}`}, 'Its clients'), ' · ', h('a', {href: `#/slow?node=${id}`}, 'Its slow commands')),
       card(overview, node, true),
-      findings.length > 0 && section('Findings that name this node', '', h('ul.card.findings', findings.map((each) => finding(verdict, each)))),
+      findings.length > 0 && section('Findings that name this node', '', h('ul.card.findings', findings.map((each) => finding(overview, each)))),
       graphSections(verdict, [node]),
       figures[id] && background(figures[id].background),
       figures[id]?.leases && verdict.nodes.length > 1 && section('Peers', 'As this node sees them', peers(verdict, node, figures[id])),

@@ -29,14 +29,15 @@ export const overviewPage = {
       banner(overview),
       section('Nodes', census?.slots > 0 && total(census), nodes(overview)),
       graphSections(verdict, verdict.nodes),
-      advice.length > 0 && section('Advice', '', h('ul.card.findings', advice.map((each) => finding(verdict, each)))),
+      advice.length > 0 && section('Advice', '', h('ul.card.findings', advice.map((each) => finding(overview, each)))),
     ];
   },
 };
 
 const total = (census) => h('span', {id: 'total'}, `${isComplete(census) ? '' : 'About '}${count(census.keys, 'key')} in all, ${basisOf(census)}`);
 
-function banner({verdict, plan}) {
+function banner(overview) {
+  const {verdict, plan} = overview;
   const urgent = verdict.findings.filter(isUrgent);
   const up = verdict.nodes.filter((node) => node.state === 'up').length;
   return h(`section.card.verdict.${verdict.status}`, {'aria-label': 'Verdict'},
@@ -46,7 +47,7 @@ function banner({verdict, plan}) {
         h('h1', {id: 'verdict'}, titleOf(verdict)),
         h('p', capital(partsOf(verdict)[1]), ' ', plan && h('a', {href: '#/ring'}, `A ring change is in progress (${plan}).`))),
       h('p.tally', h('strong', `${up} of ${verdict.nodes.length}`), verdict.nodes.length === 1 ? 'node up' : 'nodes up')),
-    urgent.length > 0 && h('ul.findings', urgent.map((each) => finding(verdict, each))));
+    urgent.length > 0 && h('ul.findings', urgent.map((each) => finding(overview, each))));
 }
 
 function groups(items, keyOf) {

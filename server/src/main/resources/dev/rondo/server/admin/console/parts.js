@@ -26,16 +26,16 @@ export function labelOf(verdict, id) {
   return node?.name ?? node?.address ?? id;
 }
 
-/** Adds the address of the node that serves the console to a command that asks a node. */
-export function addressed(verdict, command) {
+/** Adds the address of the node that serves the console, and the options for its login, to a command that asks a node. */
+function addressed({verdict, commandOptions}, command) {
   const [, host, port] = /^\[?(.*?)]?:(\d+)$/.exec(verdict.nodes.find((node) => node.id === verdict.self).address) ?? [];
-  return host && /^rondo (?!server|plan)/.test(command) ? `${command} --host ${host} --port ${port}` : command;
+  return host && /^rondo (?!server|plan)/.test(command) ? [command, '--host', host, '--port', port, ...commandOptions].join(' ') : command;
 }
 
-export function finding(verdict, {finding: name, severity, text, remedy, command}) {
+export function finding(overview, {finding: name, severity, text, remedy, command}) {
   return h('li',
     icon(severity),
-    h('div', h('p.found', text), h('p.remedy', remedy, ' ', command && h('code.command', addressed(verdict, command)))),
+    h('div', h('p.found', text), h('p.remedy', remedy, ' ', command && h('code.command', addressed(overview, command)))),
     h('span.check', {title: `The manual explains ${name} in docs/operating/DOCTOR.md`}, name));
 }
 

@@ -49,7 +49,7 @@ class DoctorCommandTest {
     line.parseArgs("--port=7002", "--wait", "--tls", "--cacert", "my ca.pem", "--password", "pw");
 
     assertThat(NodeOptions.addressed("rondo cancel", line.getCommandSpec()))
-        .isEqualTo("rondo cancel --port 7002 --tls --cacert 'my ca.pem'");
+        .isEqualTo("rondo cancel --port 7002 --tls --cacert 'my ca.pem' --password PASSWORD");
     assertThat(NodeOptions.addressed("rondo plan --help", line.getCommandSpec()))
         .isEqualTo("rondo plan --help");
   }
