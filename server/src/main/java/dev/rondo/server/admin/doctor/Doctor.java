@@ -26,7 +26,11 @@ public final class Doctor {
   /** A caller that does not wait ignores older answers. */
   private static final long MAX_AGE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-  private record Answer(Optional<Facts> facts, long receivedNanos) {}
+  /**
+   * @param wasJoining when it was asked. Such a node reports that it does not serve, which is
+   *     outdated once it has joined
+   */
+  private record Answer(Optional<Facts> facts, long receivedNanos, boolean wasJoining) {}
 
   private final Supplier<Layout> layouts;
   private final Supplier<Facts> own;
@@ -77,6 +81,7 @@ public final class Doctor {
             .collect(Collectors.toSet());
     questions.keySet().retainAll(asked);
     answers.keySet().retainAll(asked);
+    Set<NodeId> joining = layout.ids(layout::isJoining);
     for (NodeId node : asked) {
       CompletableFuture<?> open = questions.get(node);
       if (open == null || open.isDone()) {
@@ -84,7 +89,9 @@ public final class Doctor {
             node,
             inquiry
                 .ask(node, Topic.FACTS, List.of(), Facts.class)
-                .thenAccept(facts -> answers.put(node, new Answer(facts, nanoClock.getAsLong()))));
+                .thenAccept(facts ->
+                    answers.put(
+                        node, new Answer(facts, nanoClock.getAsLong(), joining.contains(node)))));
       }
     }
     return CompletableFuture.allOf(questions.values().toArray(CompletableFuture<?>[]::new));
@@ -99,6 +106,7 @@ public final class Doctor {
       Answer answer = answers.get(node.id());
       if (answer != null
           && node.canBeAsked()
+          && (!answer.wasJoining() || layout.isJoining(node))
           && nanoClock.getAsLong() - answer.receivedNanos() < MAX_AGE_NANOS) {
         answer
             .facts()

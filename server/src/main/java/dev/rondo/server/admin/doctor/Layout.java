@@ -104,6 +104,19 @@ public record Layout(
         || ranges.stream().anyMatch(range -> range.replicas().contains(node));
   }
 
+  /**
+   * Whether a node is live and new, and no read depends on it yet. Gossip reports such a node as
+   * catching up between the end of its transfer and its entry into the ring.
+   */
+  boolean isJoining(Node node) {
+    return node.state() == State.JOINING
+        || (node.canBeAsked()
+            && change != null
+            && !change.kind().equals("leave")
+            && change.subjects().contains(node.id())
+            && !ringNodes().contains(node));
+  }
+
   /** The other data centres of the ring that have no live node. */
   Set<String> lostDataCentres() {
     List<Node> placed = ringNodes();

@@ -32,6 +32,9 @@ public record Survey(
     if (node.state() != State.DOWN && silent.contains(node.id())) {
       return State.SILENT;
     }
+    if (layout.isJoining(node) && !isRecovering(node)) {
+      return State.JOINING;
+    }
     return node.state() == State.UP && own != null && !own.isServing()
         ? State.CATCHING_UP
         : node.state();

@@ -14,10 +14,15 @@ import dev.rondo.storage.key.Slots;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -176,6 +181,60 @@ class VerdictTest {
 
     silent = Set.of(new NodeId(2));
     assertThat(mayStop(verdict("uuu", "123"))).isEqualTo("nyn");
+  }
+
+  @Test
+  void aNewNodeThatCatchesUpIsNoRiskUntilReadsDependOnIt() {
+    change = new Layout.Change("join", ids("4"), ids("1234"), ranges("124", "234"));
+    Verdict joining = verdict("uuuc", "123");
+    assertThat(joining.summary()).startsWith("Safe");
+    assertThat(joining.nodes().getLast().state()).isEqualTo(State.JOINING);
+    assertThat(mayStop(joining)).isEqualTo("nnnn");
+    assertThat(verdict("uuud", "123").summary()).startsWith("At risk");
+    assertThat(verdict("uucc", "123").summary()).startsWith("At risk");
+
+    change = new Layout.Change("join", ids("4"), ids("1234"), ranges("123"));
+    assertThat(verdict("uuuc", "124", "234").summary()).startsWith("At risk");
+    change = new Layout.Change("leave", ids("4"), ids("1234"), ranges("124", "234"));
+    assertThat(verdict("uuuc", "123").summary()).startsWith("At risk");
+  }
+
+  @Test
+  void theAnswerOfAJoiningNodeIsIgnoredOnceItHasJoined() {
+    AtomicReference<Layout> layout = new AtomicReference<>(Layouts.of(1, "0u 1u 2j"));
+    Inquiry inquiry =
+        new Inquiry() {
+          @Override
+          public <T extends Record> CompletableFuture<Optional<T>> ask(
+              NodeId node, Topic topic, List<String> arguments, Class<T> type) {
+            Facts answer = Layouts.facts("is-serving", !node.equals(new NodeId(3)));
+            return CompletableFuture.completedFuture(Optional.of(type.cast(answer)));
+          }
+        };
+    Doctor doctor =
+        new Doctor(
+            layout::get,
+            () -> Layouts.facts("is-serving", true),
+            () -> null,
+            inquiry,
+            InstantSource.fixed(Instant.EPOCH),
+            () -> 0);
+    doctor.refresh().join();
+
+    layout.set(Layouts.of(1, "0u 1u 2u"));
+    assertThat(Verdict.of(doctor.survey()).safe()).isTrue();
+    doctor.refresh().join();
+    assertThat(Verdict.of(doctor.survey()).safe()).isFalse();
+  }
+
+  @Test
+  void outdatedUsersAreNamedOnlyToThoseWhoMaySeeThem() {
+    Map<NodeId, Facts> answers =
+        Map.of(new NodeId(1), Layouts.facts("outdated-users", List.of("carol")));
+    Survey survey = new Survey(Layouts.of(1, "0u 1u 2u"), answers, Set.of(), 0, null);
+
+    assertThat(Json.of(Verdict.of(survey, true))).contains("for these users: carol.");
+    assertThat(Json.of(Verdict.of(survey, false))).contains("for 1 user.").doesNotContain("carol");
   }
 
   @Test
