@@ -58,7 +58,7 @@ final class NodeAutopilot {
   }
 
   void start() {
-    parts.base().resources().add(parts.nodeMetadata(), NodeMetadata::save);
+    parts.base().resources().add(parts.nodeMetadata(), NodeMetadata::stop);
     parts.base().resources().add(thread, Threads::await);
     Consumer<Layout> tick = parts.nodeMetadata()::tick;
     RingAdmin admin = parts.others().admin();

@@ -66,6 +66,19 @@ public final class EventList {
     metadata.append(Namespace.EVENTS, text, null);
   }
 
+  /**
+   * Records this node's start. The keeper of the ring cannot see its own restart, nor one of the
+   * whole cluster.
+   */
+  void started(Layout.Node self) {
+    add(mention(self) + " has started.");
+  }
+
+  /** Records this node's graceful shutdown. Other nodes receive that after its next start. */
+  void stopped(Layout.Node self) {
+    add(mention(self) + " has shut down.");
+  }
+
   /** Records a client's command, which must be free of secrets. */
   public void addCommand(String command, String user) {
     metadata.append(Namespace.COMMANDS, cut(command), cut(user));

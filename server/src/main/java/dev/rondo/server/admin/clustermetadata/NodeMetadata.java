@@ -23,6 +23,7 @@ import java.io.UncheckedIOException;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +69,9 @@ public final class NodeMetadata implements ConfigSharing.Cluster {
   private final EventList events;
   private final FlushEvents flushes;
   private final AuditLog audit;
+
+  /** This node as of the latest tick; null before the first. */
+  private volatile Layout.@Nullable Node self;
 
   // Used only by the thread that ticks.
   private long ticks;
@@ -115,6 +119,10 @@ public final class NodeMetadata implements ConfigSharing.Cluster {
     if (!name.equals(events.nameOf(layout.self()))) {
       metadata.put(Namespace.NAMES, layout.self().toString(), name);
     }
+    if (self == null) {
+      events.started(layout.own());
+    }
+    self = layout.own();
     if (++ticks >= FIRST_OBSERVED_TICK && others.ring() != null) {
       events.observe(layout);
     }
@@ -134,8 +142,14 @@ public final class NodeMetadata implements ConfigSharing.Cluster {
     }
   }
 
+  /** Records the node's shutdown. To be called after the last tick. */
+  public void stop() {
+    Optional.ofNullable(self).ifPresent(events::stopped);
+    save();
+  }
+
   /** Writes the latest events; false if the disk refuses them. */
-  public boolean save() {
+  private boolean save() {
     try {
       metadata.save();
       isFailing = false;

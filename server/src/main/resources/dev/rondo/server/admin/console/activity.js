@@ -26,7 +26,7 @@ export const eventsPage = {
   periodMillis: 2000,
   load: () => get('events'),
   view: ({verdict}, data) => [
-    heading('Events', 'Node failures and recoveries, ring changes, flushes, and changes to settings and users.'),
+    heading('Events', 'Starts, shutdowns and failures of nodes, ring changes, flushes, and changes to settings and users.'),
     data && section('Latest', 'Newest first', data.events.length
       ? table([
         ['Event', (row) => (row.user ? h('code', row.text) : row.text), 'main'],
