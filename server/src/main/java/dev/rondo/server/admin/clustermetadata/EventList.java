@@ -1,7 +1,10 @@
 package dev.rondo.server.admin.clustermetadata;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.NodeId;
+import dev.rondo.server.admin.doctor.KeyText;
 import dev.rondo.server.admin.doctor.Layout;
 import dev.rondo.server.metadata.Item;
 import dev.rondo.server.metadata.Metadata;
@@ -79,9 +82,13 @@ public final class EventList {
     add(mention(self) + " has shut down.");
   }
 
-  /** Records a client's command, which must be free of secrets. */
+  /** Records a client's command, which must be free of secrets. Each character is one byte. */
   public void addCommand(String command, String user) {
-    metadata.append(Namespace.COMMANDS, cut(command), cut(user));
+    metadata.append(Namespace.COMMANDS, cut(readable(command)), cut(readable(user)));
+  }
+
+  static String readable(String bytes) {
+    return KeyText.of(bytes.getBytes(ISO_8859_1));
   }
 
   private static String cut(String text) {

@@ -72,7 +72,9 @@ public final class FlushEvents implements UndoCommands.History {
   public void undone(long flushTime, String user) {
     String text =
         "The flush of %s was undone by the user %s."
-            .formatted(Instant.ofEpochMilli(HybridInstant.of(flushTime).millisWithLead()), user);
+            .formatted(
+                Instant.ofEpochMilli(HybridInstant.of(flushTime).millisWithLead()),
+                EventList.readable(user));
     metadata.put(Namespace.STATES, keyOf(flushTime), UNDONE);
     events.add(text);
     LOG.info("{}", text);

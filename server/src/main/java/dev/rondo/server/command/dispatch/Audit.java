@@ -1,7 +1,5 @@
 package dev.rondo.server.command.dispatch;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.rondo.server.audit.AuditLog;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.table.Command;
@@ -43,7 +41,6 @@ public final class Audit {
           "cluster|cancel");
 
   private static final String FORWARDED = "(forwarded)";
-  private static final int MAX_WORDS = 20;
   private static final int MAX_BULK_ACTIONS = 1024;
 
   /** The digests of bulk commands that are recorded already, with the ids of their clients. */
@@ -56,7 +53,8 @@ public final class Audit {
   private final BiConsumer<String, String> flushListener;
 
   /**
-   * @param listener receives a command and its user, on the thread that ran it
+   * @param listener receives a command without its secrets, and its user, on the thread that ran
+   *     it. Both have one character for each byte
    * @param flushListener receives FLUSHALL and FLUSHDB instead, with the client's address
    */
   public Audit(
@@ -124,11 +122,9 @@ public final class Audit {
   }
 
   private void report(CommandSpec spec, AuditLog.Event event) {
-    Stream<String> words =
-        event.arguments().stream()
-            .limit(spec.name().equals("acl|setuser") ? 1 : MAX_WORDS)
-            .map(word -> new String(Bytes.of(word), UTF_8));
-    String text = Stream.concat(Stream.of(event.action()), words).collect(Collectors.joining(" "));
+    String text =
+        Stream.concat(Stream.of(event.action()), event.arguments().stream())
+            .collect(Collectors.joining(" "));
     if (spec.name().startsWith("flush")) {
       flushListener.accept(text + " from " + event.address(), event.user());
     } else {
