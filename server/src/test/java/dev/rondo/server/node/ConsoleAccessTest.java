@@ -253,11 +253,11 @@ class ConsoleAccessTest {
     assertThat(request("GET", "/metrics", "", "").status()).isEqualTo(200);
 
     port = consolePort;
-    sockets = trusting(tls.resolve("ca.crt"));
+    sockets = trusting(tls.resolve("ca.crt")).getSocketFactory();
     assertThat(page("overview", logIn("default", "pw")).status()).isEqualTo(200);
   }
 
-  private static SocketFactory trusting(Path authority) throws Exception {
+  static SSLContext trusting(Path authority) throws Exception {
     KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
     store.load(null, null);
     try (InputStream file = Files.newInputStream(authority)) {
@@ -269,7 +269,7 @@ class ConsoleAccessTest {
     trust.init(store);
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(null, trust.getTrustManagers(), null);
-    return context.getSocketFactory();
+    return context;
   }
 
   @Test
