@@ -23,6 +23,7 @@ final class AuditedCommands {
           "backup|list",
           "backup|ring",
           "backup|step",
+          "client|events",
           "client|list",
           "client|no-evict",
           "cluster|count-failure-reports",
