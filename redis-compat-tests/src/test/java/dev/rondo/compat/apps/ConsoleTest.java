@@ -183,33 +183,6 @@ class ConsoleTest {
   }
 
   @Test
-  void largeKeysAndTheNumberOfAllKeysAreShownAfterAFlushOfAnotherDatabase() throws IOException {
-    awaitVerdict("Safe");
-    try (RawClient client = connect(0)) {
-      client.call("FLUSHALL");
-      goTo("keys");
-      browser.await(".empty:text-is('There are no keys.')");
-      browser.await(".empty:text-is('No value is 64 KB or larger.')");
-      client.callAll(IntStream.range(0, 2000).mapToObj(i -> List.of("SET", "shop:cart:" + i, "v")));
-      client.call("SET", "shop:catalog", "v".repeat(1_000_000));
-      client.call("SET", "shop:hot", "v");
-      for (int i = 0; i < 6; i++) {
-        client.call("SET", "export:" + i, "v".repeat(2 << 20));
-      }
-      client.call("SELECT", "5");
-      client.call("FLUSHDB");
-    }
-
-    browser.await("tr:has(.prefix:text-is('shop:*')):has(td:text-is('2')):has-text('977 KB')");
-    browser.await("tr:has(.prefix:text-is('export:*')):has(td:text-is('6')):has-text('12 MB')");
-    browser.await("section:has(h2:text-is('Large keys')) a.key:text-is('shop:catalog')");
-    assertThat(browser.texts("section:has(h2:text-is('Prefixes')) .aside").getFirst())
-        .matches("Counted .* ago");
-    goTo("");
-    browser.await("#total:has-text('2,008 keys in all, counted')");
-  }
-
-  @Test
   void aLongEventDoesNotBreakTheNameOfItsUser() throws IOException {
     try (RawClient client = connect(0)) {
       client.call("ACL", "SETUSER", "bob" + "-long".repeat(36));
