@@ -1,7 +1,7 @@
 package dev.rondo.examples.social;
 
-import java.time.Clock;
 import java.time.Duration;
+import java.time.InstantSource;
 import org.springframework.stereotype.Service;
 
 /**
@@ -11,10 +11,11 @@ import org.springframework.stereotype.Service;
 @Service
 class RateLimit {
   private final RondoTemplate<String> rondo;
-  private final Clock clock = Clock.systemUTC();
+  private final InstantSource clock;
 
-  RateLimit(RondoTemplate<String> rondo) {
+  RateLimit(RondoTemplate<String> rondo, InstantSource clock) {
     this.rondo = rondo;
+    this.clock = clock;
   }
 
   /** Counts an attempt; false if there were more than {@code most} within the present span. */

@@ -1,6 +1,7 @@
 package dev.rondo.examples.social;
 
 import java.time.Duration;
+import java.time.InstantSource;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.data.redis.autoconfigure.ClientResourcesBuilderCustomizer;
 import org.springframework.context.annotation.Bean;
@@ -21,6 +22,12 @@ class RondoConfiguration {
   @Bean
   RondoTemplate<String> rondo(RedisConnectionFactory connections) {
     return new RondoTemplate<>(connections, RedisSerializer.string());
+  }
+
+  /** The clock of the rate limits, which tests replace. */
+  @Bean
+  InstantSource clock() {
+    return InstantSource.system();
   }
 
   @Bean

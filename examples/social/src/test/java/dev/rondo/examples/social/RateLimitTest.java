@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -36,7 +37,7 @@ class RateLimitTest {
   }
 
   private static boolean allowsLogin(RondoTemplate<String> region) {
-    return new RateLimit(region).allows("login", MOST, SPAN);
+    return new RateLimit(region, InstantSource.system()).allows("login", MOST, SPAN);
   }
 
   @Test
