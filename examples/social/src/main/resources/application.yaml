@@ -8,10 +8,13 @@ spring:
       master: mymaster
       nodes: 127.0.0.1:27001,127.0.0.1:27002,127.0.0.1:27003
     connect-timeout: 1s
-    # longer than a busy node needs; then the command is repeated
-    timeout: 2s
+    # longer than a busy node needs; then RondoTemplate retries the command
+    timeout: 1s
     repositories.enabled: false
-  session.timeout: 30m
+  session:
+    timeout: 30m
+    # not "error" or "forward", so that the error page and its files work while Rondo is down
+    servlet.filter-dispatcher-types: request,async
 social:
   # the application leaves a node that gives no reply for so long
   silence-limit: 1500ms

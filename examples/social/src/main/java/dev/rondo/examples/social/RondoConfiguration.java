@@ -8,6 +8,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.serializer.RedisSerializer;
+import org.springframework.web.context.request.RequestContextListener;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The connection to Rondo; its sentinels are named in {@code application.yaml}. */
@@ -22,6 +23,12 @@ class RondoConfiguration {
   @Bean
   RondoTemplate<String> rondo(RedisConnectionFactory connections) {
     return new RondoTemplate<>(connections, RedisSerializer.string());
+  }
+
+  /** Lets {@link RondoTemplate} see the request even in Spring Session's filter, which is first. */
+  @Bean
+  RequestContextListener requestContextListener() {
+    return new RequestContextListener();
   }
 
   /** The clock of the rate limits, which tests replace. */

@@ -1,5 +1,7 @@
 package dev.rondo.examples.social;
 
+import static org.springframework.web.context.request.RequestAttributes.SCOPE_REQUEST;
+
 import io.lettuce.core.RedisCommandExecutionException;
 import java.time.Duration;
 import java.util.regex.Pattern;
@@ -8,10 +10,13 @@ import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.retry.RetryPolicy;
 import org.springframework.core.retry.RetryTemplate;
 import org.springframework.dao.DataAccessException;
+import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.core.RedisCallback;
 import org.springframework.data.redis.core.RedisTemplate;
 import org.springframework.data.redis.serializer.RedisSerializer;
+import org.springframework.web.context.request.RequestAttributes;
+import org.springframework.web.context.request.RequestContextHolder;
 
 /**
  * Repeats a command that was on its way to a node when that failed; the next attempt goes to
@@ -24,6 +29,11 @@ final class RondoTemplate<V> extends RedisTemplate<String, V> {
   /** Errors with which a node says that it cannot serve at the moment. */
   private static final Pattern TRANSIENT = Pattern.compile("(CLUSTERDOWN|TIMEOUT|BUSY|LOADING) .*");
 
+  /** Longer than a failover. With one more command timeout, it is less than five seconds. */
+  static final Duration RETRY_TIME = Duration.ofMillis(3500);
+
+  private static final String FAILURE = RondoTemplate.class.getName() + ".failure";
+
   private static final RetryTemplate REPEATING =
       new RetryTemplate(
           RetryPolicy.builder()
@@ -32,7 +42,7 @@ final class RondoTemplate<V> extends RedisTemplate<String, V> {
               .multiplier(2)
               .maxDelay(Duration.ofMillis(500))
               .maxRetries(20)
-              .timeout(Duration.ofSeconds(12))
+              .timeout(RETRY_TIME)
               .build());
 
   RondoTemplate(RedisConnectionFactory connections, RedisSerializer<V> values) {
@@ -46,7 +56,19 @@ final class RondoTemplate<V> extends RedisTemplate<String, V> {
   @Override
   public <T> @Nullable T execute(
       RedisCallback<T> action, boolean exposeConnection, boolean pipeline) {
-    return REPEATING.invoke(() -> super.execute(action, exposeConnection, pipeline));
+    // A failed request still loads or saves its session, and each command would wait again.
+    RequestAttributes request = RequestContextHolder.getRequestAttributes();
+    if (request != null && request.getAttribute(FAILURE, SCOPE_REQUEST) instanceof Exception e) {
+      throw new DataAccessResourceFailureException("Already failed: " + e.getMessage(), e);
+    }
+    try {
+      return REPEATING.invoke(() -> super.execute(action, exposeConnection, pipeline));
+    } catch (DataAccessException e) {
+      if (request != null && isPassing(e)) {
+        request.setAttribute(FAILURE, e, SCOPE_REQUEST);
+      }
+      throw e;
+    }
   }
 
   private static boolean isPassing(Throwable failure) {
