@@ -7,6 +7,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
+import java.util.UUID;
 import org.springframework.http.HttpStatus;
 import org.springframework.web.filter.OncePerRequestFilter;
 
@@ -30,8 +31,9 @@ final class LimitFilter extends OncePerRequestFilter {
   protected void doFilterInternal(
       HttpServletRequest request, HttpServletResponse response, FilterChain chain)
       throws ServletException, IOException {
-    String attempt = request.getServletPath() + ":" + request.getRemoteAddr();
-    if (limit.allows(attempt, ATTEMPTS_A_MINUTE, Duration.ofMinutes(1))) {
+    String subject = request.getServletPath() + ":" + request.getRemoteAddr();
+    if (limit.allows(
+        subject, UUID.randomUUID().toString(), ATTEMPTS_A_MINUTE, Duration.ofMinutes(1))) {
       chain.doFilter(request, response);
     } else {
       response.sendError(HttpStatus.TOO_MANY_REQUESTS.value());

@@ -2,11 +2,13 @@ package dev.rondo.examples.social;
 
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.List;
 import org.springframework.stereotype.Service;
 
-/** Who is online: a sorted set of names with the time at which each was last seen. */
+/**
+ * Who is online: a sorted set with the time at which each session was last seen. A member is a name
+ * and a session id, so that a logout does not hide a user who has another session.
+ */
 @Service
 class Presence {
   private static final String KEY = "online";
@@ -19,18 +21,22 @@ class Presence {
     this.rondo = rondo;
   }
 
-  void see(String name) {
-    rondo.opsForZSet().add(KEY, name, clock.millis());
+  void see(String name, String sessionId) {
+    rondo.opsForZSet().add(KEY, name + ":" + sessionId, clock.millis());
   }
 
-  void leave(String name) {
-    rondo.opsForZSet().remove(KEY, name);
+  void leave(String name, String sessionId) {
+    rondo.opsForZSet().remove(KEY, name + ":" + sessionId);
   }
 
   /** The names of those who were seen lately, in alphabetical order. */
-  Set<String> online() {
+  List<String> online() {
     long begin = clock.millis() - ONLINE.toMillis();
     rondo.opsForZSet().removeRangeByScore(KEY, 0, begin);
-    return new TreeSet<>(rondo.opsForZSet().range(KEY, 0, -1));
+    return rondo.opsForZSet().range(KEY, 0, -1).stream()
+        .map(member -> member.split(":")[0])
+        .distinct()
+        .sorted()
+        .toList();
   }
 }

@@ -5,8 +5,8 @@ import java.time.InstantSource;
 import org.springframework.stereotype.Service;
 
 /**
- * Counts attempts in Rondo, so that all instances of the application share the limit. Each span of
- * time has a counter of its own, which expires.
+ * A rate limit with a sliding window: a sorted set of attempts by time, which all instances of the
+ * application share. A counter per minute would allow twice the limit at the turn of a minute.
  */
 @Service
 class RateLimit {
@@ -18,10 +18,16 @@ class RateLimit {
     this.clock = clock;
   }
 
-  /** Counts an attempt; false if there were more than {@code most} within the present span. */
-  boolean allows(String attempt, int most, Duration span) {
-    String key = "limit:" + attempt + ":" + clock.millis() / span.toMillis();
-    rondo.opsForValue().setIfAbsent(key, "0", span);
-    return rondo.opsForValue().increment(key) <= most;
+  /**
+   * Records an attempt, and returns whether the window has at most {@code most} of them. Rejected
+   * attempts count, too; equal ones count once.
+   */
+  boolean allows(String subject, String attempt, int most, Duration window) {
+    String key = "limit:" + subject;
+    long now = clock.millis();
+    rondo.opsForZSet().add(key, attempt, now);
+    rondo.expire(key, window);
+    rondo.opsForZSet().removeRangeByScore(key, 0, now - window.toMillis());
+    return rondo.opsForZSet().size(key) <= most;
   }
 }

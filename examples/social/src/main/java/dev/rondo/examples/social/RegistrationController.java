@@ -55,7 +55,8 @@ class RegistrationController {
   }
 
   @PostMapping("/register")
-  String register(@Valid @ModelAttribute("form") Form form, BindingResult errors) {
+  String register(
+      @RequestParam String formId, @Valid @ModelAttribute("form") Form form, BindingResult errors) {
     if (!errors.hasFieldErrors("name") && users.exists(form.name())) {
       errors.rejectValue("name", "taken", "This name is taken. Choose another one.");
     }
@@ -66,7 +67,8 @@ class RegistrationController {
     if (errors.hasErrors()) {
       return "register";
     }
-    return "redirect:/register/" + registrations.begin(form.name(), form.email(), form.password());
+    return "redirect:/register/"
+        + registrations.begin(formId, form.name(), form.email(), form.password());
   }
 
   @GetMapping("/register/{id}")
@@ -86,7 +88,7 @@ class RegistrationController {
 
   @GetMapping("/mailbox")
   String mailbox(Model model) {
-    model.addAttribute("mails", mails.latest(SHOWN_MAILS));
+    model.addAttribute("mails", mails.latest(SHOWN_MAILS, null));
     return "mailbox";
   }
 }

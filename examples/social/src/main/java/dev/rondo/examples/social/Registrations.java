@@ -3,9 +3,6 @@ package dev.rondo.examples.social;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.UUID;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.security.crypto.password.PasswordEncoder;
 import org.springframework.stereotype.Service;
 import tools.jackson.databind.json.JsonMapper;
@@ -27,15 +24,15 @@ class Registrations {
    *
    * @param password its hash
    */
-  record Pending(String name, String email, String password, String code) {}
+  record Pending(String name, String email, String password, String code, Instant time) {}
 
-  private static final Logger LOG = LoggerFactory.getLogger(Registrations.class);
   private static final Duration VALID = Duration.ofMinutes(10);
   private static final int CODES = 1_000_000;
   private static final int TRIES = 5;
 
   private final RondoTemplate<String> rondo;
   private final JsonMapper json;
+  private final Forms forms;
   private final Users users;
   private final RateLimit limit;
   private final Timeline<Mail> mails;
@@ -45,12 +42,14 @@ class Registrations {
   Registrations(
       RondoTemplate<String> rondo,
       JsonMapper json,
+      Forms forms,
       Users users,
       RateLimit limit,
       Timeline<Mail> mails,
       PasswordEncoder passwords) {
     this.rondo = rondo;
     this.json = json;
+    this.forms = forms;
     this.users = users;
     this.limit = limit;
     this.mails = mails;
@@ -58,27 +57,27 @@ class Registrations {
   }
 
   /** Sends a code, and returns the registration's id. */
-  String begin(String name, String email, String password) {
-    String id = UUID.randomUUID().toString();
+  String begin(String formId, String name, String email, String password) {
+    String id = Forms.fingerprint(formId, name, email, password);
     String code = "%06d".formatted(random.nextInt(CODES));
-    Pending pending = new Pending(name, email, passwords.encode(password), code);
-    rondo.opsForValue().set(key(id), json.writeValueAsString(pending), VALID);
-    send(new Mail(email, "Your code is " + code, "It is valid for ten minutes.", Instant.now()));
+    Pending proposed = new Pending(name, email, passwords.encode(password), code, Instant.now());
+    String stored = forms.agreeOn(key(id), json.writeValueAsString(proposed), VALID);
+    Pending pending = json.readValue(stored, Pending.class);
+    String subject = "Your code is " + pending.code();
+    mails.add(new Mail(email, subject, "It is valid for ten minutes.", pending.time()));
     return id;
   }
 
-  private void send(Mail mail) {
-    LOG.info("mail to {}: {}", mail.to(), mail.subject());
-    mails.add(mail);
-  }
-
-  /** Adds the user if the code is right. */
+  /**
+   * Adds the user if the code is right. The registration stays until it expires, so that a second
+   * click gets the same result.
+   */
   Result confirm(String id, String code) {
     String stored = rondo.opsForValue().get(key(id));
     if (stored == null) {
       return Result.EXPIRED;
     }
-    if (!limit.allows(key(id), TRIES, VALID)) {
+    if (!limit.allows(key(id), Forms.fingerprint(id, code), TRIES, VALID)) {
       return Result.TOO_MANY_CODES;
     }
     Pending pending = json.readValue(stored, Pending.class);
@@ -86,7 +85,6 @@ class Registrations {
       return Result.WRONG_CODE;
     }
     boolean added = users.add(id, pending.name(), pending.email(), pending.password());
-    rondo.delete(key(id));
     return added ? Result.DONE : Result.NAME_TAKEN;
   }
 

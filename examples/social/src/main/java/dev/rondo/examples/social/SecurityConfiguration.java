@@ -1,8 +1,14 @@
 package dev.rondo.examples.social;
 
+import jakarta.servlet.DispatcherType;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.security.authentication.AuthenticationServiceException;
 import org.springframework.security.config.annotation.web.builders.HttpSecurity;
 import org.springframework.security.config.annotation.web.configurers.RequestCacheConfigurer;
 import org.springframework.security.crypto.bcrypt.BCryptPasswordEncoder;
@@ -18,15 +24,35 @@ class SecurityConfiguration {
   SecurityFilterChain pages(HttpSecurity http, RateLimit limit, Presence presence) {
     return http.authorizeHttpRequests(requests ->
             requests
-                .requestMatchers("/login", "/register/**", "/mailbox", "/error", "/*.css", "/*.svg")
+                .dispatcherTypeMatchers(DispatcherType.FORWARD)
+                .permitAll()
+                .requestMatchers("/login", "/register/**", "/mailbox", "/error")
                 .permitAll()
                 .anyRequest()
                 .authenticated())
-        .formLogin(form -> form.loginPage("/login").defaultSuccessUrl("/", true))
+        .formLogin(form ->
+            form.loginPage("/login")
+                .successHandler((request, response, _) -> {
+                  FeedController.keepDraft(request);
+                  response.sendRedirect(request.getContextPath() + "/");
+                })
+                .failureHandler((request, response, failure) -> {
+                  if (failure instanceof AuthenticationServiceException) {
+                    // the password was not checked, so the page must not call it wrong
+                    throw new ServletException(failure);
+                  }
+                  forward("/login/failed", request, response);
+                }))
+        .exceptionHandling(rejections ->
+            rejections
+                .authenticationEntryPoint(
+                    (request, response, _) -> forward("/login/rejected", request, response))
+                .accessDeniedHandler(
+                    (request, response, _) -> forward("/login/rejected", request, response)))
         .logout(logout ->
             logout.addLogoutHandler((request, response, user) -> {
               if (user != null) {
-                presence.leave(user.getName());
+                presence.leave(user.getName(), request.getSession().getId());
               }
             }))
         .csrf(csrf -> csrf.csrfTokenRepository(new CookieCsrfTokenRepository()))
@@ -37,6 +63,12 @@ class SecurityConfiguration {
                     "default-src 'self'; frame-ancestors 'none'; form-action 'self'")))
         .addFilterBefore(new LimitFilter(limit), UsernamePasswordAuthenticationFilter.class)
         .build();
+  }
+
+  /** Unlike a redirect, a forward keeps what the user has typed. */
+  private static void forward(String path, HttpServletRequest request, HttpServletResponse response)
+      throws ServletException, IOException {
+    request.getRequestDispatcher(path).forward(request, response);
   }
 
   @Bean

@@ -10,17 +10,18 @@ import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestParam;
 
 /** The page that lists where a user is logged in, and ends all of that. */
 @Controller
 class SessionsController {
   private final FindByIndexNameSessionRepository<? extends Session> sessions;
-  private final Presence presence;
+  private final Logouts logouts;
 
   SessionsController(
-      FindByIndexNameSessionRepository<? extends Session> sessions, Presence presence) {
+      FindByIndexNameSessionRepository<? extends Session> sessions, Logouts logouts) {
     this.sessions = sessions;
-    this.presence = presence;
+    this.logouts = logouts;
   }
 
   @GetMapping("/sessions")
@@ -35,9 +36,8 @@ class SessionsController {
   }
 
   @PostMapping("/sessions/end")
-  String logOutEverywhere(Principal user) {
-    sessions.findByPrincipalName(user.getName()).keySet().forEach(sessions::deleteById);
-    presence.leave(user.getName());
+  String logOutEverywhere(@RequestParam String formId, Principal user, HttpSession present) {
+    logouts.everywhere(user.getName(), present, formId);
     return "redirect:/login?everywhere";
   }
 }

@@ -2,6 +2,7 @@ package dev.rondo.examples.social;
 
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The latest items of a kind: a sorted set of JSON by time, which one command reads. */
@@ -26,14 +27,20 @@ final class Timeline<T extends Timeline.Item> {
   }
 
   void add(T item) {
-    rondo.opsForZSet().add(key, json.writeValueAsString(item), item.time().toEpochMilli());
+    rondo.opsForZSet().add(key, json.writeValueAsString(item), score(item.time()));
     rondo.opsForZSet().removeRange(key, 0, -1 - KEPT);
   }
 
-  /** The latest ones, the newest first. */
-  List<T> latest(int count) {
-    return rondo.opsForZSet().reverseRange(key, 0, count - 1).stream()
+  /** The latest ones, or the latest ones before a time; the newest first. */
+  List<T> latest(int count, @Nullable Instant before) {
+    double highest = before == null ? Double.POSITIVE_INFINITY : score(before) - 1;
+    return rondo.opsForZSet().reverseRangeByScore(key, 0, highest, 0, count).stream()
         .map(item -> json.readValue(item, type))
         .toList();
+  }
+
+  /** Microseconds, so that a page does not end between two items with the same score. */
+  private static double score(Instant time) {
+    return time.getEpochSecond() * 1e6 + time.getNano() / 1000;
   }
 }

@@ -1,6 +1,6 @@
 package dev.rondo.examples.social;
 
-import java.util.Map;
+import java.util.Locale;
 import org.springframework.data.redis.core.HashOperations;
 import org.springframework.security.core.userdetails.User;
 import org.springframework.security.core.userdetails.UserDetails;
@@ -30,12 +30,14 @@ class Users implements UserDetailsService {
     if (!registration.equals(hashes.get(key(name), "registration"))) {
       return false;
     }
-    hashes.putAll(key(name), Map.of("email", email, "password", password));
+    hashes.putIfAbsent(key(name), "email", email);
+    hashes.putIfAbsent(key(name), "password", password);
     return true;
   }
 
   @Override
-  public UserDetails loadUserByUsername(String name) {
+  public UserDetails loadUserByUsername(String typed) {
+    String name = typed.strip().toLowerCase(Locale.ROOT);
     String password = hashes.get(key(name), "password");
     if (password == null) {
       throw new UsernameNotFoundException(name);

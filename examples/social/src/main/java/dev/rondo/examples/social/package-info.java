@@ -4,7 +4,8 @@
  * <ul>
  *   <li>{@link dev.rondo.examples.social.SessionConfiguration}: sessions
  *   <li>{@link dev.rondo.examples.social.Registrations}: codes that expire
- *   <li>{@link dev.rondo.examples.social.RateLimit}: counters
+ *   <li>{@link dev.rondo.examples.social.RateLimit}: rate limits
+ *   <li>{@link dev.rondo.examples.social.Forms}: forms that can be sent twice
  *   <li>{@link dev.rondo.examples.social.Presence}: who is online
  *   <li>{@link dev.rondo.examples.social.Timeline}: posts
  *   <li>{@link dev.rondo.examples.social.RondoTemplate}: the connection, which survives a lost node

@@ -44,12 +44,10 @@ final class Cluster implements AutoCloseable {
   }
 
   /** Two regions of one node each, which serve alone when the link between them is cut. */
-  static Cluster ofTwoRegions(String consistencyPattern) {
+  static Cluster ofTwoRegions() {
     String layout = "2 --data-centres 2 --wan-delay 70 --";
     String levels = " --consistency-read local_quorum --consistency-write local_quorum";
-    List<String> options = new ArrayList<>(List.of((layout + levels).split(" ")));
-    options.addAll(List.of("--consistency-pattern", consistencyPattern));
-    return new Cluster(port -> options);
+    return new Cluster(port -> List.of((layout + levels).split(" ")));
   }
 
   /** The client port of a node, counted from 1. */

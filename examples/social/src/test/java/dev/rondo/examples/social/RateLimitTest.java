@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
@@ -16,10 +17,10 @@ import org.springframework.data.redis.serializer.RedisSerializer;
 class RateLimitTest {
   private static final int MOST = 10;
 
-  /** So long that no span ends during the test. */
-  private static final Duration SPAN = Duration.ofDays(1_000_000);
+  /** So long that no attempt leaves it during the test. */
+  private static final Duration WINDOW = Duration.ofDays(1);
 
-  private final Cluster cluster = Cluster.ofTwoRegions("limit:* counter=sum");
+  private final Cluster cluster = Cluster.ofTwoRegions();
   private final List<LettuceConnectionFactory> connections = new ArrayList<>();
 
   @AfterEach
@@ -37,7 +38,8 @@ class RateLimitTest {
   }
 
   private static boolean allowsLogin(RondoTemplate<String> region) {
-    return new RateLimit(region, InstantSource.system()).allows("login", MOST, SPAN);
+    return new RateLimit(region, InstantSource.system())
+        .allows("login", UUID.randomUUID().toString(), MOST, WINDOW);
   }
 
   @Test
@@ -54,8 +56,8 @@ class RateLimitTest {
         .atMost(Duration.ofMinutes(1))
         .untilAsserted(() ->
             assertThat(regions)
-                .map(region -> region.opsForValue().get("limit:login:0"))
-                .containsOnly(Integer.toString(MOST)));
+                .map(region -> region.opsForZSet().size("limit:login"))
+                .containsOnly((long) MOST));
     assertThat(regions).noneMatch(RateLimitTest::allowsLogin);
   }
 }

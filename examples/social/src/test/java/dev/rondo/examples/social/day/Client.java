@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -79,10 +80,11 @@ final class Client {
     return send(path, null);
   }
 
-  /** Sends a form, with the token that the last page had. */
+  /** Sends a form, with the token that the last page had and an id of its own. */
   HttpResponse<String> post(String path, Map<String, String> fields) throws Failure {
     Map<String, String> all = new TreeMap<>(fields);
     all.put("_csrf", token);
+    all.put("formId", UUID.randomUUID().toString());
     return send(
         path,
         all.entrySet().stream()

@@ -130,7 +130,11 @@ final class Visitor {
   /** Whether the session was still there; otherwise it has expired or is lost. */
   private boolean stays(HttpResponse<String> response) throws Client.Failure {
     Duration idle = Duration.ofNanos(System.nanoTime() - lastSeenNanos);
-    if (response.statusCode() != 302 || !Client.location(response).equals("/login")) {
+    boolean ended =
+        response.statusCode() == 302
+            ? List.of("/login", "/login?ended").contains(Client.location(response))
+            : response.body().contains("Your session has ended");
+    if (!ended) {
       lastSeenNanos = System.nanoTime();
       return true;
     }
