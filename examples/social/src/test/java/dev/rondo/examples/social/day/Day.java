@@ -45,7 +45,7 @@ final class Day {
   private final BlockingQueue<String> commands = new LinkedBlockingQueue<>();
   private Loss loss = new Loss();
   private List<Visitor> visitors = List.of();
-  private ExecutorService visits = Executors.newFixedThreadPool(ARRIVING);
+  private ExecutorService visits = Executors.newFixedThreadPool(USERS);
   private double visitsPerSecond;
   private long dueNanos;
 
@@ -114,6 +114,7 @@ final class Day {
     Visitor.World world = new Visitor.World(applications, sessionTimeout, journal, loss);
     visitors = IntStream.range(0, USERS).mapToObj(i -> new Visitor(world, i)).toList();
     journal.begin("users register");
+    visits = Executors.newFixedThreadPool(ARRIVING);
     for (Visitor visitor : visitors) {
       visits.execute(visitor::arrive);
     }
