@@ -14,6 +14,7 @@ build_example_if_needed() {
     printf 'building the example...\n' >&2
     "$root/mvnw" -B -ntp -q -f "$root/examples/social/pom.xml" -DskipTests package >&2 \
       || die "the build of examples/social failed, see above."
+    touch "$example_jar" # a reproducible build gives it a fixed, early time
   fi
 }
 
