@@ -106,7 +106,7 @@ class ConsoleKeysTest {
 
   @Test
   void largeKeysAreListedAfterARestartOfAllNodes() throws IOException {
-    cluster.nodes().forEach(RondoProcess::kill);
+    cluster.nodes().forEach(RondoProcess::terminate);
     cluster.nodes().forEach(RondoProcess::restart);
     cluster.awaitAllUp();
     awaitLargeKeys();
