@@ -346,6 +346,7 @@ public final class ClockComparison {
     } else if (!clock.isAgreed()) {
       doubt(outcome.time(), vote); // first, so that no request uses a later time without it
       follow(outcome.time(), machine);
+      clock.compared(vote.others().size() >= replicas.getAsInt() / 2);
     }
     boolean hasWaited = nowNanos - startedNanos >= MAX_WAIT_NANOS;
     isInDoubt &=
@@ -378,9 +379,6 @@ public final class ClockComparison {
         spreadNanos > ClockVote.TOLERANCE_NANOS
             ? new ExpiryDoubt(spreadNanos / NANOS_PER_MILLI)
             : ExpiryDoubt.NONE);
-    if (vote.others().size() >= replicas.getAsInt() / 2) {
-      clock.compared();
-    }
   }
 
   /** The other nodes of the ring, live or not, and those that are about to join it. */

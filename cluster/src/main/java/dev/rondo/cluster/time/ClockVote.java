@@ -79,9 +79,7 @@ record ClockVote(
       return new Outcome(agreedBefore.get(), true);
     }
     List<Long> clocks = clocks();
-    return clocks.size() * 2 > voters
-        ? new Outcome(clocks.getLast(), isOverdue && clocks.size() == voters)
-        : new Outcome(machine, false);
+    return new Outcome(clocks.getLast(), isOverdue && clocks.size() == voters);
   }
 
   /** The time that most clocks show; empty unless more than half of the voters show it. */

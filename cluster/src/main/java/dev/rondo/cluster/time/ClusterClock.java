@@ -58,15 +58,15 @@ public final class ClusterClock implements InstantSource {
   }
 
   /**
-   * Whether the time is agreed, or was at least compared with the clocks of a majority of replicas.
-   * Only then may the node hold leases, under which it deletes expired keys.
+   * Whether the time is agreed, or was at least recently compared with the clocks of a majority of
+   * replicas. Only then may the node hold leases, under which it deletes expired keys.
    */
   public boolean isCompared() {
     return agreed || compared;
   }
 
-  void compared() {
-    compared = true;
+  void compared(boolean isCompared) {
+    compared = isCompared;
   }
 
   // A clock is described by its offset: its time minus the monotonic clock.

@@ -84,6 +84,7 @@ final class ClockVoteTest {
     assertThat(atStart(NOW - HOUR, 2, machines(NOW))).isEqualTo(doubtful(NOW));
     assertThat(atStart(NOW, 2, machines(NOW - HOUR))).isEqualTo(doubtful(NOW));
     assertThat(atStart(NOW, 2, List.of())).isEqualTo(doubtful(NOW));
+    assertThat(atStart(NOW - HOUR, 5, machines(NOW))).isEqualTo(doubtful(NOW));
     ClockVote overdue = new ClockVote(NOW - HOUR, NOW, false, machines(NOW), 2, true);
     assertThat(overdue.outcome()).isEqualTo(agreed(NOW));
   }

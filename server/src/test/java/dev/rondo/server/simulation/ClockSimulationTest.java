@@ -124,6 +124,31 @@ final class ClockSimulationTest {
         });
   }
 
+  /** Two of five nodes are no majority of the clocks, but one of some slots' replicas. */
+  @Test
+  void lateClockShortensNoTtlWhileMostNodesAreStillDown() {
+    Seeds.run(
+        Seeds.count(1, 5),
+        simulation -> {
+          SimCluster cluster = SimCluster.of(simulation, 5).seeds(5).fixedShares().formed();
+          SimMember late = cluster.member(0);
+          String key = cluster.keyOf(late, "session");
+          var second = late.node().ring().preferenceList(CommitScene.key(key).slot()).get(1);
+          cluster.members.forEach(SimMember::crash);
+          late.machine.jumpWallClock(Duration.ofDays(-1));
+          late.start();
+          cluster.members.stream()
+              .filter(each -> each.id().equals(second))
+              .forEach(SimMember::start);
+          simulation.runFor(Duration.ofSeconds(10));
+
+          assertThat(cluster.ask(late, "SET " + key + " ada EX 3600").text()).isEqualTo("OK");
+          cluster.heal();
+
+          assertThat(cluster.ask(cluster.member(1), "GET " + key).text()).isEqualTo("ada");
+        });
+  }
+
   /** Two clocks have no majority, but the nodes keep the time that they agreed on before. */
   @Test
   void oneOfTwoClocksJumpsBeforeRestart() {
