@@ -41,7 +41,7 @@ public record NodeInquiry(
       case FACTS -> later(facts);
       case HISTORY -> later(() -> history.after(Long.parseLong(arguments.get(0))));
       case KEYS -> later(activity::keys);
-      case CENSUS -> later(census::result).thenCompose(result -> result);
+      case CENSUS -> census.result();
       case SLOW -> later(activity::slowCommands);
       case CLIENTS -> later(activity::clients);
       case KEY ->
