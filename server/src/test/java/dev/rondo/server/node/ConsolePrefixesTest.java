@@ -29,8 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The figures of the console's page Keys equal what a client finds by a full scan. */
 class ConsolePrefixesTest {
   private static final long SEED = 7;
-  private static final String FILL =
-      "AT ALL EVAL \"return redis.call('SET', KEYS[1], string.rep('v', ARGV[1]))\" 1 %s%d %d";
+  private static final String FILL = "return redis.call('SET', KEYS[1], string.rep('v', ARGV[1]))";
 
   @TempDir Path directory;
 
@@ -71,7 +70,9 @@ class ConsolePrefixesTest {
               .getFirst()
               .send(
                   IntStream.range(first, Math.min(keys, first + 200))
-                      .mapToObj(i -> FILL.formatted(prefix, i, bytes.getAsInt())));
+                      .mapToObj(i ->
+                          "AT ALL EVAL \"%s\" 1 %s%d %d"
+                              .formatted(FILL, prefix, i, bytes.getAsInt())));
       assertThat(replies).doesNotContain("-");
     }
   }
