@@ -196,14 +196,21 @@ public final class Invocation {
     reply(ReplyWriter::ok);
   }
 
+  /** For a prefix such as AT: the command behind it. */
+  public Command wrapped() {
+    return context.table().unwrapped(command);
+  }
+
   /**
    * Runs another command in place of this one; its reply becomes this call's.
    *
    * @param asked the consistency that the request specifies
    */
-  public RequestOutcome dispatchAs(byte[][] other, ConsistencyChoice asked) {
+  public void dispatchAs(Command other, ConsistencyChoice asked) {
     endTurn();
-    return context.dispatch(session, context.table().command(other), asked, target);
+    if (context.dispatch(session, other, asked, target) == RequestOutcome.HELD_BACK) {
+      throw new CommandException("BUSY commands are held back by CLIENT PAUSE, try again later");
+    }
   }
 
   /** Replies with the error for a failure. */

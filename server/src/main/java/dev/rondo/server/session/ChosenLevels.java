@@ -5,6 +5,7 @@ import dev.rondo.server.config.consistency.ConsistencyChoice;
 /** The levels of consistency that a client has chosen for its connection. */
 public final class ChosenLevels {
   private ConsistencyChoice ownConsistency = ConsistencyChoice.NONE;
+  private ConsistencyChoice ofTransaction = ConsistencyChoice.NONE;
   private boolean readOnly;
 
   ChosenLevels() {}
@@ -17,6 +18,16 @@ public final class ChosenLevels {
   /** To be called for CONSISTENCY. */
   public void ownConsistency(ConsistencyChoice choice) {
     ownConsistency = choice;
+  }
+
+  /** The levels that AT gave to the open MULTI. */
+  public ConsistencyChoice ofTransaction() {
+    return ofTransaction;
+  }
+
+  /** To be called before a MULTI begins. */
+  public void ofTransaction(ConsistencyChoice choice) {
+    ofTransaction = choice;
   }
 
   /** Whether the last of READONLY and READWRITE was READONLY. */

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Which setting decides how many replicas a request needs; a dead node among three shows the level.
@@ -144,6 +145,30 @@ final class ConsistencyOfRequestsTest {
     assertThat(run("multi", "set {k}1 v", "set all{k} v", "exec")).startsWith(REFUSED);
     assertThat(run("multi", "set {k}1 v", "set all{k} v", "at quorum exec"))
         .startsWith("-ERR Command not allowed inside a transaction");
+  }
+
+  @Test
+  void levelBeforeMultiCoversTheTransaction() {
+    assertThat(run("at all multi", "set k v", "exec")).startsWith(REFUSED);
+    assertThat(run("consistency one", "at w=3 multi", "set k v", "exec")).startsWith(REFUSED);
+    assertThat(run("watch k", "at all multi", "watch k", "set k v", "exec")).startsWith(REFUSED);
+    assertThat(run("get k")).isEqualTo("$-1\r\n");
+    assertThat(run("consistency all", "at quorum multi", "set k v", "exec"))
+        .isEqualTo("*1\r\n+OK\r\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"exec", "discard", "reset"})
+  void levelBeforeMultiEndsWithTheTransaction(String end) {
+    assertThat(run("at all multi", end, "set k v")).isEqualTo("+OK\r\n");
+    assertThat(run("at all multi", end, "multi", "set k v", "exec")).isEqualTo("*1\r\n+OK\r\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"consistency all", "at all set k v", "at all exec"})
+  void levelInsideMultiIsRefused(String line) {
+    assertThat(run("multi", line)).startsWith("-ERR Command not allowed inside a transaction");
+    assertThat(run("multi", line, "set k v", "exec")).startsWith("-EXECABORT");
   }
 
   @Test

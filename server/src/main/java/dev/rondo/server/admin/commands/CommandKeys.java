@@ -2,8 +2,10 @@ package dev.rondo.server.admin.commands;
 
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.command.table.KeyUse;
 import java.util.Arrays;
 import java.util.List;
@@ -15,29 +17,37 @@ final class CommandKeys {
   private CommandKeys() {}
 
   static void keys(Invocation call) {
-    List<KeyUse> uses = uses(call);
+    Command command = described(call);
+    List<KeyUse> uses = uses(command);
     call.reply(out -> {
       out.array(uses.size());
-      uses.forEach(use -> out.bulk(call.argument(COMMAND_AT + use.position())));
+      uses.forEach(use -> out.bulk(command.arguments()[use.position()]));
     });
   }
 
   static void keysAndFlags(Invocation call) {
-    List<KeyUse> uses = uses(call);
+    Command command = described(call);
+    List<KeyUse> uses = uses(command);
     call.reply(out -> {
       out.array(uses.size());
       for (KeyUse use : uses) {
         out.array(2);
-        out.bulk(call.argument(COMMAND_AT + use.position()));
+        out.bulk(command.arguments()[use.position()]);
         CommandInfo.statuses(use.flags(), out);
       }
     });
   }
 
-  private static List<KeyUse> uses(Invocation call) {
-    byte[][] command = Arrays.copyOfRange(call.arguments(), COMMAND_AT, call.argumentCount());
-    CommandSpec spec = call.context().table().resolve(command);
-    if (spec == null) {
+  private static Command described(Invocation call) {
+    CommandTable table = call.context().table();
+    return table.unwrapped(
+        table.command(Arrays.copyOfRange(call.arguments(), COMMAND_AT, call.argumentCount())));
+  }
+
+  private static List<KeyUse> uses(Command described) {
+    CommandSpec spec = described.spec();
+    byte[][] command = described.arguments();
+    if (!described.isKnown()) {
       throw new CommandException("ERR Invalid command specified");
     }
     if (!spec.hasKeys()) {

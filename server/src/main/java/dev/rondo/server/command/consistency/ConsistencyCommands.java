@@ -1,6 +1,7 @@
 package dev.rondo.server.command.consistency;
 
 import static dev.rondo.server.command.table.CommandFlag.FAST;
+import static dev.rondo.server.command.table.CommandFlag.KEEPS_CACHING_FLAG;
 import static dev.rondo.server.command.table.CommandFlag.LOADING;
 import static dev.rondo.server.command.table.CommandFlag.NOSCRIPT;
 import static dev.rondo.server.command.table.CommandFlag.NO_MULTI;
@@ -10,9 +11,10 @@ import static dev.rondo.server.command.table.CommandFlag.STALE;
 import static dev.rondo.server.command.table.CommandGroup.RONDO;
 
 import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.dispatch.RequestOutcome;
+import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.config.consistency.ConsistencyChoice;
 import dev.rondo.server.config.consistency.ConsistencyPolicy;
@@ -33,15 +35,26 @@ public final class ConsistencyCommands {
   public List<CommandSpec> rows() {
     return List.of(
         CommandSpec.named("at", -3, RONDO, ConsistencyCommands::at)
-            .flags(NOSCRIPT, NO_MULTI, SKIP_MONITOR, SKIP_SLOWLOG, LOADING, STALE, FAST)
+            .flags(
+                NOSCRIPT,
+                NO_MULTI,
+                SKIP_MONITOR,
+                SKIP_SLOWLOG,
+                LOADING,
+                STALE,
+                FAST,
+                KEEPS_CACHING_FLAG)
             .categories("connection")
+            .wraps(ConsistencyCommands::commandAt)
+            // cluster clients then ask COMMAND GETKEYS
             .movableKeys(_ -> List.of())
             .complexity("That of the command")
             .summary(
-                "Runs one command with a consistency of its own: AT <level> <command ...> or AT R=1"
-                    + " W=3 <command ...>."),
+                "Runs one command or transaction with a consistency of its own: AT <level> <command ...>"
+                    + " or AT R=1 W=3 <command ...>."),
         CommandSpec.named("consistency", -1, RONDO, ConsistencyCommands::consistency)
-            .flags(NOSCRIPT, LOADING, STALE, FAST)
+            // inside MULTI it would run after the level of the transaction is decided
+            .flags(NOSCRIPT, NO_MULTI, LOADING, STALE, FAST)
             .categories("connection")
             .complexity("O(N) with N keys")
             .summary(
@@ -51,33 +64,37 @@ public final class ConsistencyCommands {
                     + "patterns and server."));
   }
 
-  private static void at(Invocation call) {
-    ConsistencyChoice asked = ConsistencyChoice.NONE;
+  /** The position of the command behind AT and its levels. */
+  private static int commandAt(byte[][] arguments) {
     int at = 1;
-    if (isAssignment(call.text(at))) {
-      while (at < call.argumentCount() && isAssignment(call.text(at))) {
-        Level level = level(call.text(at).substring(2), call);
-        boolean read = Character.toUpperCase(call.text(at).charAt(0)) == 'R';
-        asked = read ? asked.withRead(level) : asked.withWrite(level);
-        at++;
-      }
-    } else {
-      Level level = level(call.text(at), call);
-      asked = new ConsistencyChoice(level, level);
+    while (at < arguments.length && isAssignment(Bytes.text(arguments[at]))) {
       at++;
     }
-    if (at == call.argumentCount()) {
+    return Math.max(at, 2);
+  }
+
+  private static void at(Invocation call) {
+    ConsistencyChoice asked = ConsistencyChoice.NONE;
+    int commandAt = commandAt(call.arguments());
+    for (int i = 1; i < commandAt; i++) {
+      String text = call.text(i);
+      if (isAssignment(text)) {
+        Level level = level(text.substring(2), call);
+        boolean read = Character.toUpperCase(text.charAt(0)) == 'R';
+        asked = read ? asked.withRead(level) : asked.withWrite(level);
+      } else {
+        Level level = level(text, call);
+        asked = new ConsistencyChoice(level, level);
+      }
+    }
+    if (commandAt == call.argumentCount()) {
       throw CommandException.wrongArity("at");
     }
-    byte[][] command = Arrays.copyOfRange(call.arguments(), at, call.argumentCount());
-    CommandSpec spec = call.context().table().resolve(command);
-    if (spec == call.spec()) {
+    Command command = call.wrapped();
+    if (command.spec() == call.spec()) {
       throw new CommandException("ERR AT cannot be nested");
     }
-    RequestOutcome verdict = call.dispatchAs(command, asked);
-    if (verdict == RequestOutcome.HELD_BACK) {
-      throw new CommandException("BUSY commands are held back by CLIENT PAUSE, try again later");
-    }
+    call.dispatchAs(command, asked);
   }
 
   private static boolean isAssignment(String text) {

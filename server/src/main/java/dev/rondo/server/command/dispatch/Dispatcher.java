@@ -21,6 +21,7 @@ import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.command.waiting.Waiting;
 import dev.rondo.server.config.consistency.ConsistencyChoice;
 import dev.rondo.server.config.consistency.ConsistencyPolicy;
+import dev.rondo.server.session.ChosenLevels;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.TrackingOptions;
 import dev.rondo.server.session.TransactionState;
@@ -175,7 +176,12 @@ public final class Dispatcher implements CommandContext {
     if (session.caching().tracking() != null) {
       track(session, command);
     }
-    start(session, command, asked.orElse(session.levels().ownConsistency()), target, queue);
+    ChosenLevels levels = session.levels();
+    if (transaction == null && spec.is(CONTROLS_TRANSACTION)) {
+      levels.ofTransaction(asked); // EXEC does the work, so it gets the levels of MULTI
+    }
+    ConsistencyChoice ofRequest = transaction == null ? asked : levels.ofTransaction();
+    start(session, command, ofRequest.orElse(levels.ownConsistency()), target, queue);
     return RequestOutcome.ACCEPTED;
   }
 

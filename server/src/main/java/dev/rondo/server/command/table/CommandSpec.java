@@ -75,6 +75,7 @@ public final class CommandSpec {
   private @Nullable Function<byte[][], List<KeyUse>> movableKeys;
   private @Nullable Function<byte[][], KeySpec> actualKeys;
   private ToIntFunction<byte[][]> otherDatabase = _ -> OWN_DATABASE_ONLY;
+  private @Nullable ToIntFunction<byte[][]> wrappedAt;
   private Predicate<byte[][]> idempotent = _ -> false;
   private BiPredicate<byte[][], LargeValues> largePayload = (_, _) -> false;
   private Predicate<byte[][]> mayWrite = _ -> true;
@@ -190,6 +191,15 @@ public final class CommandSpec {
    */
   public CommandSpec alsoInDatabase(ToIntFunction<byte[][]> database) {
     otherDatabase = database;
+    return this;
+  }
+
+  /**
+   * For a prefix such as AT: finds the position of the command that a call runs. Its keys are that
+   * command's, which is checked and routed by itself.
+   */
+  public CommandSpec wraps(ToIntFunction<byte[][]> position) {
+    wrappedAt = position;
     return this;
   }
 
@@ -436,6 +446,11 @@ public final class CommandSpec {
   /** The position of the key if each call has exactly one, and always there; otherwise 0. */
   int onlyKey() {
     return movableKeys == null ? onlyKey : 0;
+  }
+
+  /** See {@link #wraps}; 0 for a command that is no prefix. */
+  int wrappedAt(byte[][] args) {
+    return wrappedAt == null || !accepts(args.length) ? 0 : wrappedAt.applyAsInt(args);
   }
 
   /** See {@link #alsoInDatabase}. */

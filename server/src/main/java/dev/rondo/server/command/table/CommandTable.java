@@ -8,6 +8,7 @@ import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.TransactionState;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -178,6 +179,15 @@ public final class CommandTable {
   /** The command that a client means by some arguments; it may be unknown. */
   public Command command(byte[][] arguments) {
     return new Command(resolve(arguments), arguments);
+  }
+
+  /** The command behind a prefix such as AT; the request itself if it has none. */
+  public Command unwrapped(Command request) {
+    byte[][] arguments = request.arguments();
+    int at = request.spec().wrappedAt(arguments);
+    return at == 0 || at == arguments.length
+        ? request
+        : command(Arrays.copyOfRange(arguments, at, arguments.length));
   }
 
   /** The commands that a request runs: for EXEC the queued ones, otherwise its own. */

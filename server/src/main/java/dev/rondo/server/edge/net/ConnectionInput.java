@@ -290,7 +290,7 @@ final class ConnectionInput implements RequestSink {
       return;
     }
     connection.loop().coalescing().count();
-    connection.mover().started(command.spec());
+    connection.mover().started(reply.running.spec());
     if (!reply.delivered) {
       reserve(reply, command);
       session.stopwatch().series(true); // this command has left no end
@@ -312,7 +312,7 @@ final class ConnectionInput implements RequestSink {
     reply.failedCommits = output.failedCommits();
     reply.weight = flow.opened(command);
     replies.reserve(place, session.replyMode() != ReplyMode.ON);
-    if (command.is(CommandFlag.BLOCKING)) {
+    if (reply.running.is(CommandFlag.BLOCKING)) {
       output.endGathering();
     }
   }
@@ -391,6 +391,10 @@ final class ConnectionInput implements RequestSink {
   /** The reply of one request, given now or later, on any thread. */
   private final class PendingReply implements StreamTarget {
     private final Command command;
+
+    /** The command without a prefix such as AT. */
+    private final Command running;
+
     private final long arrivedNanos;
     private boolean delivered;
     private boolean always;
@@ -404,6 +408,7 @@ final class ConnectionInput implements RequestSink {
     PendingReply(Command command, long arrivedNanos) {
       this.arrivedNanos = arrivedNanos;
       this.command = command;
+      this.running = context.dispatcher().table().unwrapped(command);
     }
 
     @Override
@@ -423,7 +428,7 @@ final class ConnectionInput implements RequestSink {
         write(reply);
         return;
       }
-      if (Audit.mayRecord(command)) {
+      if (Audit.mayRecord(running)) {
         replies.give(reply, true); // closing the connection must not hide an action
       }
     }
@@ -480,7 +485,7 @@ final class ConnectionInput implements RequestSink {
         } else {
           session.activity().active(context.clock().millis());
           flow.answered(weight);
-          if (command.is(CommandFlag.BLOCKING)) {
+          if (running.is(CommandFlag.BLOCKING)) {
             arrivals.excuse();
           }
           if (always) {
@@ -494,7 +499,7 @@ final class ConnectionInput implements RequestSink {
         connection.closeNow();
         return;
       }
-      output.followInvalidations(command);
+      output.followInvalidations(running);
       output.enterGate(command.replyNeedsCommit(session.database(), context.store()));
       if (place != null) {
         resumeIfStopped();

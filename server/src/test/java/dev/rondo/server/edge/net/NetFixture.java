@@ -14,6 +14,7 @@ import dev.rondo.server.acl.Account;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.consistency.ConsistencyCommands;
 import dev.rondo.server.command.dispatch.Audit;
 import dev.rondo.server.command.dispatch.CommandChecks;
 import dev.rondo.server.command.dispatch.CommandObserver;
@@ -157,6 +158,7 @@ final class NetFixture implements AutoCloseable {
                         .transactionsRunBy(Keyspace::transact),
                     row("exec", 2, unanswered::add).flags(CommandFlag.ENDS_TRANSACTION),
                     row("pop", 2, unanswered::add).flags(CommandFlag.BLOCKING),
+                    new ConsistencyCommands().rows().getFirst(),
                     row("admin", 2, unanswered::add).flags(CommandFlag.ADMIN),
                     row("big", 2, NetFixture::big),
                     row("long", 2, NetFixture::inParts),

@@ -7,6 +7,8 @@ import dev.rondo.server.command.dispatch.Dispatcher;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests that wait behind an open one, with {@code max-request-wait 50}. */
 final class RequestWaitsTest {
@@ -50,9 +52,10 @@ final class RequestWaitsTest {
     assertThat(client.received()).isEqualTo(bulk("a"));
   }
 
-  @Test
-  void waitingBehindABlockingCommandDoesNotCount() {
-    client.send("POP a", "FAST b");
+  @ParameterizedTest
+  @ValueSource(strings = {"POP a", "AT QUORUM POP a", "AT R=1 W=1 POP a"})
+  void waitingBehindABlockingCommandDoesNotCount(String blocking) {
+    client.send(blocking, "FAST b");
 
     assertThat(answerAfter(5000)).isEqualTo(bulk("a") + bulk("b"));
   }
