@@ -321,14 +321,7 @@ class BlockingTest extends AgainstEachServer {
 
   /** How many clients of a node wait. */
   static long blocked(RedisUnderTest node) {
-    try (RawClient client = node.connect()) {
-      return client
-          .call("CLIENT", "LIST")
-          .string()
-          .lines()
-          .filter(line -> line.contains(" flags=b "))
-          .count();
-    }
+    return node.ownClients().filter(line -> line.contains(" flags=b ")).count();
   }
 
   /** A client that waits. */

@@ -14,7 +14,7 @@ class MaxMemoryTest extends AgainstEachServer {
 
   @Override
   protected String notForACluster() {
-    return "a limit is each node's own, and CONFIG SET concerns the node that is asked";
+    return "each node applies the limit to its own keys";
   }
 
   @Override

@@ -21,7 +21,7 @@ class SlowScriptTest extends AgainstEachServer {
 
   @Override
   protected String notForACluster() {
-    return "a script there has as long as any request, and SCRIPT KILL is for its node";
+    return "a script there has as long as any request";
   }
 
   @Test

@@ -158,7 +158,7 @@ class TrackingTest extends AgainstEachServer {
 
   @Test
   void aSmallerTableInvalidatesWhatItHasNoRoomFor() {
-    skipOnACluster("CONFIG SET is about one node");
+    skipOnACluster("each node has a table of its own");
     try (RawClient reader = server().connect();
         RawClient admin = server().connect()) {
       reader.call("HELLO", "3");
@@ -180,7 +180,7 @@ class TrackingTest extends AgainstEachServer {
 
   @Test
   void theTableHasABoundAndInfoCounts() {
-    skipOnACluster("CONFIG SET is about one node");
+    skipOnACluster("each node has a table of its own");
     try (RawClient reader = server().connect();
         RawClient admin = server().connect()) {
       reader.call("HELLO", "3");

@@ -7,6 +7,9 @@ package dev.rondo.cluster.upgrade;
  * may choose an encoding or withhold a message, but never select a second algorithm.
  */
 public enum Feature {
+  /** Nodes run the administrative commands of each other's clients, such as CLIENT KILL. */
+  ADMIN_ON_ALL_NODES(13),
+
   /** Nodes follow a peer into a cluster without precedence, so an operator may choose either. */
   MERGE_BY_COMMAND(13);
 

@@ -551,7 +551,7 @@ final class Normalization {
   }
 
   private static Reply subcommandsOfRedis(Reply subcommands) {
-    Set<String> own = Set.of("config|share", "config|shared", "config|unshare");
+    Set<String> own = Set.of("config|check", "config|share", "config|shared", "config|unshare");
     return subcommands.withChildren(
         subcommands.children().stream()
             .filter(info -> !own.contains(info.children().getFirst().string()))

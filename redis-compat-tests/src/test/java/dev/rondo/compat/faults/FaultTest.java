@@ -80,14 +80,9 @@ class FaultTest {
   }
 
   private static boolean busyClientsShareOneLoop(RondoProcess node) {
-    try (RawClient client = node.connect()) {
-      return client
-          .call("CLIENT", "LIST")
-          .string()
-          .lines()
-          .filter(line -> line.contains(" cmd=get ") || line.contains(" cmd=set "))
-          .allMatch(line -> line.contains(" io-thread=0"));
-    }
+    return node.ownClients()
+        .filter(line -> line.contains(" cmd=get ") || line.contains(" cmd=set "))
+        .allMatch(line -> line.contains(" io-thread=0"));
   }
 
   @Test

@@ -53,9 +53,7 @@ class NewNodeTest {
 
   /** Knows a client by its own name, or by that of its library. */
   private static boolean serves(RondoProcess node, String client) {
-    return ChangingRing.call(node, "CLIENT", "LIST")
-        .string()
-        .lines()
+    return node.ownClients()
         .anyMatch(line ->
             line.toLowerCase(Locale.ROOT).contains("name=" + client) && line.contains(" cmd=get "));
   }

@@ -95,15 +95,10 @@ public abstract class AgainstEachServer {
   }
 
   private static boolean has(RedisUnderTest node, String clientName, String lastCommand) {
-    try (RawClient client = node.connect()) {
-      return client
-          .call("CLIENT", "LIST")
-          .string()
-          .lines()
-          .anyMatch(line ->
-              line.contains(" name=" + clientName + " ")
-                  && line.contains(" cmd=" + lastCommand + " "));
-    }
+    return node.ownClients()
+        .anyMatch(line ->
+            line.contains(" name=" + clientName + " ")
+                && line.contains(" cmd=" + lastCommand + " "));
   }
 
   @BeforeParameterizedClassInvocation

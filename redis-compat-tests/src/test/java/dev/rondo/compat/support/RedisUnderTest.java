@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A running server that speaks RESP on the loopback interface, and that its owner may kill.
@@ -77,5 +78,12 @@ public interface RedisUnderTest extends AutoCloseable {
   /** A new raw connection, with a limit of ten seconds on each wait. */
   default RawClient connect() {
     return RawClient.connect(address());
+  }
+
+  /** The lines of CLIENT LIST, without the clients of the other nodes of a cluster. */
+  default Stream<String> ownClients() {
+    try (RawClient client = connect()) {
+      return client.call("CLIENT", "LIST").string().lines();
+    }
   }
 }

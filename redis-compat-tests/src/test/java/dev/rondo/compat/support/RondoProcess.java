@@ -395,4 +395,11 @@ public final class RondoProcess extends ServerProcess {
   boolean worthAnotherAttempt(String output) {
     return false;
   }
+
+  @Override
+  public Stream<String> ownClients() {
+    try (RawClient client = connect()) {
+      return client.call("THISNODE", "CLIENT", "LIST").string().lines();
+    }
+  }
 }

@@ -4,7 +4,6 @@ import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.replies.Reply;
 import java.util.Locale;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -34,14 +33,11 @@ public record Background(Executor executor) {
    * @throws CommandException inside EXEC, where a reply cannot be deferred
    */
   public void answer(Invocation call, Supplier<Reply> work) {
-    run(call, work, call::reply);
+    start(call, () -> call.reply(work.get()));
   }
 
-  /**
-   * Runs work on the executor, and passes its result to {@code next}, which sends the reply. If the
-   * work throws, the error is the reply.
-   */
-  public void run(Invocation call, Supplier<Reply> work, Consumer<Reply> next) {
+  /** Runs work that replies by itself on the executor. If it throws, the error is the reply. */
+  public void start(Invocation call, Runnable work) {
     if (!call.mayWait()) {
       throw new CommandException(
           "ERR "
@@ -49,14 +45,11 @@ public record Background(Executor executor) {
               + " takes too long for a transaction");
     }
     executor.execute(() -> {
-      Reply reply;
       try {
-        reply = work.get();
+        work.run();
       } catch (RuntimeException e) {
         call.fail(e);
-        return;
       }
-      next.accept(reply);
     });
   }
 }

@@ -85,6 +85,10 @@ public final class Invocation {
     return command.spec();
   }
 
+  public Command command() {
+    return command;
+  }
+
   public Session session() {
     return session;
   }

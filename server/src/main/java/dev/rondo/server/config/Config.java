@@ -48,6 +48,7 @@ public final class Config {
   /** The secrets that have files of their own, and so stay out of the config file. */
   private final SettingValues ofSecretFiles;
 
+  private final List<Listener<?>> checks = new CopyOnWriteArrayList<>();
   private final List<Listener<?>> listeners = new CopyOnWriteArrayList<>();
   private final List<UnaryOperator<SettingValues>> changedElsewhere = new CopyOnWriteArrayList<>();
   private final List<Runnable> rewriteListeners = new CopyOnWriteArrayList<>();
@@ -85,6 +86,16 @@ public final class Config {
   }
 
   /**
+   * Registers a check of a setting's new values, for a condition in which nodes can differ. It runs
+   * before any node changes the setting.
+   *
+   * @param check has no effect, except that it may throw {@link ConfigException#rejected}
+   */
+  public <T> void onCheck(Setting<T> setting, Consumer<T> check) {
+    checks.add(new Listener<>(setting, check));
+  }
+
+  /**
    * For a setting that other commands change: registers the source of its value for CONFIG REWRITE.
    *
    * @param now returns the value to write to the file
@@ -112,6 +123,17 @@ public final class Config {
    */
   public synchronized void set(List<Change> changes) {
     SettingValues before = values;
+    SettingValues after = checked(changes, before);
+    values = after;
+    notifyListeners(before, after);
+  }
+
+  /** Throws as {@link #set(List)} does before it notifies the listeners, and changes nothing. */
+  public void check(List<Change> changes) {
+    var _ = checked(changes, values);
+  }
+
+  private SettingValues checked(List<Change> changes, SettingValues before) {
     Set<Setting<?>> named = new HashSet<>();
     List<Assignment> assignments = new ArrayList<>();
     for (Change change : changes) {
@@ -129,14 +151,18 @@ public final class Config {
       assignments.add(assignment);
     }
     SettingValues after = Assignment.applyAll(assignments, before);
-    values = after;
-    notifyListeners(named, before, after);
+    for (Listener<?> check : checks) {
+      if (!after.sameValue(check.setting(), before)) {
+        check.notifyOf(after);
+      }
+    }
+    return after;
   }
 
-  private void notifyListeners(Set<Setting<?>> named, SettingValues before, SettingValues after) {
+  private void notifyListeners(SettingValues before, SettingValues after) {
     List<Listener<?>> notified = new ArrayList<>();
     for (Listener<?> listener : listeners) {
-      if (named.contains(listener.setting()) && !after.sameValue(listener.setting(), before)) {
+      if (!after.sameValue(listener.setting(), before)) {
         notified.add(listener);
         try {
           listener.notifyOf(after);

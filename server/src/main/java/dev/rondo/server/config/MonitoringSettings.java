@@ -132,8 +132,7 @@ public final class MonitoringSettings {
           "notify-keyspace-events",
           KeyspaceEvents.TYPE,
           KeyspaceEvents.NONE,
-          "Classes of keyspace notifications to publish; K, E or both select the"
-              + " channels. CONFIG SET applies to all nodes of a cluster.");
+          "Classes of keyspace notifications to publish; K, E or both select the" + " channels.");
 
   public static final Setting<Long> BUSY_REPLY_THRESHOLD =
       changeable(

@@ -16,6 +16,7 @@ import dev.rondo.server.session.SubscriptionKind;
 import dev.rondo.server.session.Subscriptions;
 import dev.rondo.server.session.tracking.TrackedKeys;
 import dev.rondo.storage.key.Key;
+import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
@@ -49,7 +50,7 @@ record Clients(
     Config config = base.config();
     InstantSource clock = base.clock();
     boolean alone = !ClusterSettings.isCluster(config);
-    Sessions sessions = new Sessions();
+    Sessions sessions = alone ? new Sessions() : Sessions.ofMember(new SecureRandom());
     ClientPause pause = new ClientPause(clock);
     ThreadScheduler timer =
         base.resources().add(new ThreadScheduler("rondo-blocking"), ThreadScheduler::close);

@@ -164,8 +164,7 @@ final class ClusterMember implements OtherNodes {
     this.exchange = new MetadataExchange(peers, base.background(), metadata);
     this.sharedUsers =
         new SharedUsers(clients.users().users(), metadata, base.background(), exchange);
-    this.settings =
-        new ClusterWideSettings(config, node, metadata, exchange, sharedUsers, scheduler);
+    this.settings = new ClusterWideSettings(config, node, sharedUsers, scheduler);
     this.expiries =
         new MemberExpiries(node, replica, () -> MemberExpiries.writesLocally(config), clock);
     this.subscribers = new SubscriberService(peers, clients.subscriptions());
@@ -456,7 +455,7 @@ final class ClusterMember implements OtherNodes {
             clock,
             config.get(StorageSettings.DATABASES),
             new NetworkConfig(config).requestLimits());
-    settings.start();
+
     bus.start(node.inbox());
     node.start();
     MemberStart steps = new MemberStart(scheduler);

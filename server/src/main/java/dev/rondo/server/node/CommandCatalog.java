@@ -6,7 +6,6 @@ import dev.rondo.server.admin.commands.BackupCommands;
 import dev.rondo.server.admin.commands.CommandCommands;
 import dev.rondo.server.admin.commands.CompressionCommands;
 import dev.rondo.server.admin.commands.ConfigCommands;
-import dev.rondo.server.admin.commands.ConfigSetListener;
 import dev.rondo.server.admin.commands.ConfigSharing;
 import dev.rondo.server.admin.commands.DebugCommand;
 import dev.rondo.server.admin.commands.DoctorCommands;
@@ -20,6 +19,7 @@ import dev.rondo.server.admin.commands.PersistenceCommands;
 import dev.rondo.server.admin.commands.ServerCommands;
 import dev.rondo.server.admin.commands.ShutdownCommand;
 import dev.rondo.server.admin.commands.SlowlogCommands;
+import dev.rondo.server.admin.commands.ThisNodeCommand;
 import dev.rondo.server.admin.commands.UndoCommands;
 import dev.rondo.server.admin.metrics.InfoReport;
 import dev.rondo.server.admin.metrics.NodeStats;
@@ -227,7 +227,7 @@ final class CommandCatalog {
     UsersConfig users = clients.users();
     CommandMetrics metrics = parts.metrics();
     Background background = new Background(base.background());
-    ConfigSetListener shared = parts.dataLimits().confirmedBy(others.settings(), base.background());
+
     return Stream.of(
         new AclCommands(users.users(), others.users(), users.file(), users.log(), background, clock)
             .rows(),
@@ -240,7 +240,7 @@ final class CommandCatalog {
         new BackupCommands(parts.snapshots().backups()).rows(),
         new CommandCommands().rows(),
         new CompressionCommands(store.compression()).rows(),
-        new ConfigCommands(config, this::resetStatistics, background, shared)
+        new ConfigCommands(config, this::resetStatistics, background, parts.nodeMetadata())
             .rows(new ConfigSharing(parts.nodeMetadata()).rows()),
         new DebugCommand(
                 () -> config.get(NetworkSettings.ENABLE_DEBUG_COMMAND),
@@ -272,6 +272,7 @@ final class CommandCatalog {
         new ServerCommands(clock, ClusterSettings.isCluster(config)).rows(),
         new ShutdownCommand(shutdown).rows(),
         new SlowlogCommands(metrics.slowLog()).rows(),
+        new ThisNodeCommand().rows(),
         new UndoCommands(others.undo(), parts.nodeMetadata().flushes()).rows());
   }
 

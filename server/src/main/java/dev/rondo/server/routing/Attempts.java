@@ -121,7 +121,7 @@ final class Attempts implements ReplyTarget {
         retries();
         new ForwardedRead(peers, router, call, from, this).start();
       }
-      case Route.Everywhere _ -> call.runEverywhere(peers, local.keyspace(), this);
+
       case Route.Refuse(var error) -> call.refuse(new CommandException(error), this);
       case Route.Here _ -> runHere();
     }

@@ -8,6 +8,7 @@ import dev.rondo.server.command.dispatch.Batching;
 import dev.rondo.server.command.dispatch.CheckedCommand;
 import dev.rondo.server.command.dispatch.CommandRouting;
 import dev.rondo.server.command.dispatch.Dispatcher;
+import dev.rondo.server.command.dispatch.FanOut;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
@@ -84,6 +85,11 @@ public final class ClusterRouting implements CommandRouting, Batching {
     }
     noteWrite(call);
     startAfterEffects(call, target);
+  }
+
+  @Override
+  public FanOut fanOut() {
+    return new ClusterFanOut(peers);
   }
 
   @Override

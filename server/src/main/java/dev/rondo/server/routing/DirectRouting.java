@@ -7,6 +7,7 @@ import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.server.command.dispatch.Batching;
 import dev.rondo.server.command.dispatch.CommandRouting;
 import dev.rondo.server.command.dispatch.Dispatcher;
+import dev.rondo.server.command.dispatch.FanOut;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
@@ -102,6 +103,11 @@ public record DirectRouting(
       }
       default -> {}
     }
+  }
+
+  @Override
+  public FanOut fanOut() {
+    return usual.fanOut();
   }
 
   @Override

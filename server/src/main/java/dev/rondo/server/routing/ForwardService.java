@@ -83,9 +83,6 @@ public final class ForwardService implements ForwardHandler {
   /** Runs commands on the cluster's keyspace. */
   private final Dispatcher coordinating;
 
-  /** Runs commands on this node's own copies. */
-  private final Dispatcher local;
-
   private final Replica replica;
   private final RemoteTracking remoteTracking;
   private final ForeignAccounts accounts = new ForeignAccounts();
@@ -114,8 +111,8 @@ public final class ForwardService implements ForwardHandler {
       int databases,
       Supplier<RequestLimits> limits) {
     this.state = peers.state();
-    this.coordinating = dispatcher.forOtherNodes(dispatcher.keyspace());
-    this.local = dispatcher.forOtherNodes(replica.keyspace());
+    this.coordinating = dispatcher.forOtherNodes();
+
     this.replica = replica;
     this.remoteTracking = services.tracking();
     this.clock = clock;
@@ -247,7 +244,6 @@ public final class ForwardService implements ForwardHandler {
       done.failure(unavailable("the node has passed the slot's lease on"));
       return;
     }
-    Dispatcher dispatcher = spec.is(CommandFlag.EVERYWHERE) ? local : coordinating;
     Session session = session(at, command.caller());
     if (spec.is(CommandFlag.EVERYWHERE)) {
       session.fence(Fence.NONE); // the other nodes have run it, so this one must follow
@@ -255,7 +251,6 @@ public final class ForwardService implements ForwardHandler {
     noteOtherAttempt(
         session, command.caller(), spec.changesData() && own.isIdempotent(), at.lateMillis());
     dispatch(
-        dispatcher,
         session,
         own,
         command.caller(),
@@ -293,7 +288,6 @@ public final class ForwardService implements ForwardHandler {
     }
     Session session = session(at, command.caller());
     dispatch(
-        coordinating,
         session,
         own,
         command.caller(),
@@ -304,11 +298,11 @@ public final class ForwardService implements ForwardHandler {
 
   private static boolean mayBeForwarded(CommandSpec spec) {
     return spec.is(CommandFlag.FOR_DOCTOR)
+        || spec.is(CommandFlag.EVERYWHERE)
         || (Router.mayRunElsewhere(spec) && !spec.is(CommandFlag.ONE_NODE_ONLY));
   }
 
   private void dispatch(
-      Dispatcher dispatcher,
       Session session,
       Command command,
       Caller caller,
@@ -316,14 +310,14 @@ public final class ForwardService implements ForwardHandler {
       ReplyTarget target,
       Completion<byte[]> done) {
     RequestOutcome verdict =
-        dispatcher.runForwarded(session, command, caller.consistency(), target);
+        coordinating.runForwarded(session, command, caller.consistency(), target);
     if (verdict == RequestOutcome.HELD_BACK) {
       if (command.spec().takesTurn()) {
         session.reserveTurn(); // the client's next write may not be held back
       }
       checks.afterPause(
           deadlineMillis,
-          () -> dispatch(dispatcher, session, command, caller, deadlineMillis, target, done),
+          () -> dispatch(session, command, caller, deadlineMillis, target, done),
           Completions.after(session::endReservedTurn, done));
     } else {
       session.endReservedTurn(); // a refused command has not taken the turn

@@ -7,14 +7,8 @@ sealed interface Route {
   /** The command runs on this node, through its coordinator if it names keys. */
   Route HERE = new Here();
 
-  /** The command runs on every node. */
-  Route EVERYWHERE = new Everywhere();
-
   /** See {@link #HERE}. */
   record Here() implements Route {}
-
-  /** See {@link #EVERYWHERE}. */
-  record Everywhere() implements Route {}
 
   /** The command runs on another node, the coordinator of its keys. */
   record Forward(NodeId to) implements Route {}

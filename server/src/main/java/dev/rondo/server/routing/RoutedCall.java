@@ -1,9 +1,7 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.Lists;
-import dev.rondo.cluster.async.Answers;
 import dev.rondo.cluster.data.keyspace.Consistency;
-import dev.rondo.cluster.data.keyspace.Keyspace;
 import dev.rondo.cluster.data.keyspace.RetryGuard;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
@@ -17,9 +15,7 @@ import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.routing.peer.ForwardCodec;
 import dev.rondo.server.routing.peer.ForwardRequest;
 import dev.rondo.server.routing.peer.ForwardedErrors;
-import dev.rondo.server.routing.peer.Peers;
 import dev.rondo.server.session.Session;
-import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;
 import java.util.List;
 import java.util.function.Function;
@@ -162,25 +158,6 @@ sealed class RoutedCall permits RoutedBatch, RoutedTransaction {
 
   void runHere(ReplyTarget target) {
     dispatcher.runHere(command, session, consistency, target);
-  }
-
-  /**
-   * Runs the command here and, if it succeeds, on the other live nodes. The reply is this node's.
-   */
-  final void runEverywhere(Peers peers, Keyspace local, ReplyTarget target) {
-    dispatcher.run(
-        command,
-        session,
-        local,
-        consistency,
-        reply -> {
-          byte[] encoded = encode(reply);
-          Answers.<Done>gather(
-              ForwardedErrors.isError(encoded) ? List.of() : peers.state().liveOthers(),
-              (node, done) ->
-                  peers.sendUntilDeadline(node, request(), Peers.NOTHING, () -> true, done),
-              _ -> deliver(encoded, out -> out.encoded(encoded), target));
-        });
   }
 
   /** Encodes a reply in the client's protocol. */

@@ -3,6 +3,7 @@ package dev.rondo.server.routing;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.async.Loop;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
@@ -11,31 +12,31 @@ import dev.rondo.server.command.dispatch.DataLimit;
 import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;
+import dev.rondo.server.command.scripting.runtime.QueuedScripts;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.transactions.ExecCommand;
 import dev.rondo.server.command.transactions.QueuedTransaction;
 import dev.rondo.server.command.transactions.QueuedTransaction.Queued;
-import dev.rondo.server.command.transactions.QueuedTransaction.Replies;
 import dev.rondo.server.routing.peer.ForwardRequest;
 import dev.rondo.server.routing.peer.TransactionReply;
 import dev.rondo.server.session.TransactionState;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.WriteOutcome;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
  * An EXEC in a cluster. If it is forwarded, the commands with keys run on their coordinator, and so
  * does PUBLISH, so that messages have the order of the commits. Commands about the connection or
- * this node (PING, CLIENT, TIME) run here afterwards. If the EXEC is not forwarded, only the
- * commands that describe connections, such as CLIENT LIST, run afterwards. The replies are combined
- * in the order of the queue.
+ * the server (PING, CLIENT, TIME) run here afterwards. If the EXEC is not forwarded, they do so
+ * only if one of them describes connections, or has to wait for other nodes. The replies are
+ * combined in the order of the queue.
  */
 final class RoutedTransaction extends RoutedCall {
 
@@ -52,7 +53,9 @@ final class RoutedTransaction extends RoutedCall {
   RoutedTransaction(RoutedCall exec, TransactionState queue, Predicate<Queued> isForwarded) {
     super(exec.dispatcher, exec.command, exec.session, exec.consistency);
 
-    this.transaction = QueuedTransaction.of(dispatcher.table(), session, queue.queue());
+    this.transaction =
+        QueuedScripts.resolved(
+            QueuedTransaction.of(dispatcher.table(), session, queue.queue()), dispatcher.table());
     this.isForwarded = isForwarded;
   }
 
@@ -122,11 +125,13 @@ final class RoutedTransaction extends RoutedCall {
               Completions.of(
                   replies -> runOthers(FlushTransaction::includes, replies, target),
                   cause -> refuse(cause, target)));
-    } else if (transaction.has(CommandFlag.ABOUT_CONNECTIONS)) {
-      runInParts(target);
     } else if (transaction.has(CommandFlag.DENYOOM) && dispatcher.checks().refusesData(session)) {
       dispatcher.refuse(
           command, new CommandException(ErrorReplies.execAbort(DataLimit.REFUSAL)), target);
+    } else if (transaction.has(CommandFlag.EVERYWHERE)) {
+      runInParts(isForwarded.or(queued -> queued.spec().is(CommandFlag.READONLY)), target);
+    } else if (transaction.has(CommandFlag.ABOUT_CONNECTIONS)) {
+      runInParts(queued -> !queued.spec().is(CommandFlag.ABOUT_CONNECTIONS), target);
     } else {
       Invocation call =
           new Invocation(dispatcher, command, session, dispatcher.keyspace(), consistency, target);
@@ -138,12 +143,7 @@ final class RoutedTransaction extends RoutedCall {
     }
   }
 
-  private static boolean runsInTransaction(Queued queued) {
-    return !queued.spec().is(CommandFlag.ABOUT_CONNECTIONS);
-  }
-
-  private void runInParts(ReplyTarget target) {
-    Predicate<Queued> isFirst = RoutedTransaction::runsInTransaction;
+  private void runInParts(Predicate<Queued> isFirst, ReplyTarget target) {
     transaction
         .only(isFirst)
         .run(
@@ -199,20 +199,55 @@ final class RoutedTransaction extends RoutedCall {
       deliver(hasRun, List.of(), replies, target);
       return;
     }
-    Completion<Optional<Replies>> done =
+    List<byte[]> later = new ArrayList<>();
+    Loop.forEach(
+        transaction.without(hasRun).splitAround(RoutedTransaction::asksOtherNodes),
+        1,
+        (part, ended) -> session.connection().execute(() -> runPart(part, later, ended)),
         Completions.of(
-            local -> deliver(hasRun, local.orElseThrow().split(), replies, target),
+            _ -> deliver(hasRun, later, replies, target),
             // the first part has been committed
             cause ->
                 refuse(
                     new CommandException(ErrorReplies.textOf(cause), WriteOutcome.UNKNOWN),
-                    target));
-    session
-        .connection()
-        .execute(() ->
-            transaction
-                .without(hasRun)
-                .run(dispatcher, session, dispatcher.keyspace(), consistency, done));
+                    target)));
+  }
+
+  private static boolean asksOtherNodes(Queued queued) {
+    return queued.denial() == null && queued.spec().is(CommandFlag.EVERYWHERE);
+  }
+
+  /** A command that asks other nodes runs outside a transaction, in which it could not wait. */
+  private void runPart(QueuedTransaction part, List<byte[]> replies, Completion<Done> done) {
+    Queued first = part.queue().getFirst();
+    if (!asksOtherNodes(first)) {
+      part.run(
+          dispatcher,
+          session,
+          dispatcher.keyspace(),
+          consistency,
+          Completions.then(
+              done,
+              ran -> {
+                replies.addAll(ran.orElseThrow().split());
+                done.success(Done.DONE);
+              }));
+      return;
+    }
+    session.multi().executing(transaction.queue().size(), transaction.bytes());
+    dispatcher.run(
+        first.command(),
+        session,
+        dispatcher.keyspace(),
+        consistency,
+        reply ->
+            session
+                .connection()
+                .execute(() -> {
+                  replies.add(encode(reply));
+                  session.multi().transactionChanged();
+                  done.success(Done.DONE);
+                }));
   }
 
   private void deliver(

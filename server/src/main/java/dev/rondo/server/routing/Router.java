@@ -40,8 +40,7 @@ final class Router {
 
   /** Whether calls of a command may run on another node. */
   static boolean mayRunElsewhere(CommandSpec spec) {
-    return spec.is(CommandFlag.EVERYWHERE)
-        || (spec.hasKeys() && (spec.changesData() || spec.is(CommandFlag.READONLY)));
+    return spec.hasKeys() && (spec.changesData() || spec.is(CommandFlag.READONLY));
   }
 
   /** Whether a command reads access statistics of a key, which only the leaseholder has in full. */
@@ -67,9 +66,7 @@ final class Router {
     if (spec.is(CommandFlag.ONE_NODE_ONLY)) {
       return new Route.Refuse("ERR " + oneNodeOnly(spec));
     }
-    if (spec.is(CommandFlag.EVERYWHERE)) {
-      return Route.EVERYWHERE;
-    }
+
     if (!mayRunElsewhere(spec) || (spec.is(CommandFlag.NEVER_FORWARDED) && !call.writes())) {
       return Route.HERE;
     }

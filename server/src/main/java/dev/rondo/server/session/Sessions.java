@@ -9,14 +9,33 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** All connected clients. Thread-safe. */
 public final class Sessions {
   private final ConcurrentMap<Long, Session> byId = new ConcurrentHashMap<>();
   private final List<Consumer<Session>> listeners = new CopyOnWriteArrayList<>();
-  private final AtomicLong lastId = new AtomicLong();
+  private final AtomicLong lastId;
   private final AtomicInteger connected = new AtomicInteger();
+
+  /** The clients of a single node, whose ids begin at 1. */
+  public Sessions() {
+    this(0);
+  }
+
+  private Sessions(long lastId) {
+    this.lastId = new AtomicLong(lastId);
+  }
+
+  /**
+   * The clients of a member of a cluster. Their ids begin at a random number, so they differ from
+   * those of other nodes and of earlier starts without any coordination. They stay below 2^53,
+   * because JavaScript rounds larger numbers.
+   */
+  public static Sessions ofMember(RandomGenerator random) {
+    return new Sessions(random.nextLong(1L << 52));
+  }
 
   /** An id that no client had before. */
   public long nextId() {

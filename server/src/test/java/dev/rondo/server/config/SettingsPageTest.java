@@ -27,7 +27,8 @@ class SettingsPageTest {
 
       Each setting can be a flag (`--port 7000`), an environment variable (`RONDO_PORT=7000`) or a line of the config
       file (`port 7000`). Flags override environment variables, which override the file. Settings that are marked *live*
-      can be changed at runtime with `CONFIG SET`. `rondo config --defaults` prints this list as a config file.
+      can be changed at runtime with `CONFIG SET`. In a cluster that [changes all nodes](../operating/OPERATIONS.md#changing-a-setting-on-all-nodes),
+      except for the settings that are marked *per node*. `rondo config --defaults` prints this list as a config file.
 
       Defaults are in parentheses. Unless its values are listed, a setting takes `yes` or `no`, a text, a number that is not negative, or a size in bytes such as `1048576`, `512mb` or `1gb`.
       """;
@@ -96,7 +97,15 @@ class SettingsPageTest {
             names(Stream.of(setting)),
             byDefault.isEmpty() ? "" : " (`" + byDefault + "`)",
             plain(setting.help() + values(setting)),
-            setting.isChangeable() ? " *Live.*" : "");
+            setting.isChangeable() ? scope(setting) : "");
+  }
+
+  private static String scope(Setting<?> setting) {
+    return switch (SettingScope.of(setting)) {
+      case NODE -> " *Live, per node.*";
+      case SERVER -> " *Live.*";
+      case CLUSTER -> " *Live, always on all nodes.*";
+    };
   }
 
   /** Returns the allowed values as a sentence, unless the introduction covers them. */

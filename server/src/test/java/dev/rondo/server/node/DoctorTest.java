@@ -246,7 +246,7 @@ class DoctorTest {
                   try (Socket client = new Socket(InetAddress.getLoopbackAddress(), third.port)) {
                     client
                         .getOutputStream()
-                        .write("CLIENT PAUSE 1500\r\n".getBytes(StandardCharsets.UTF_8));
+                        .write("THISNODE CLIENT PAUSE 1500\r\n".getBytes(StandardCharsets.UTF_8));
                     assertThat(client.getInputStream().read()).isEqualTo('+');
                     return findings(first, Check.NODE_SILENT);
                   }

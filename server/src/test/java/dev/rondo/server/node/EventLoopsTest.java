@@ -136,7 +136,7 @@ class EventLoopsTest {
 
   private long loopsInUse() throws IOException {
     return LOOP_OF_NAMED
-        .matcher(nodes.getFirst().send("CLIENT LIST"))
+        .matcher(nodes.getFirst().send("THISNODE CLIENT LIST"))
         .results()
         .map(match -> match.group(1))
         .distinct()

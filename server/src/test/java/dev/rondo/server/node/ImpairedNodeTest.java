@@ -50,13 +50,11 @@ final class ImpairedNodeTest {
 
   @Test
   void aFullNodeYieldsOnlyWhileTheOthersHaveRoom() throws IOException {
-    impaired.send("CONFIG SET maxmemory 50kb");
+    impaired.send("THISNODE CONFIG SET maxmemory 50kb");
     awaitUp(2);
     awaitReplies(impaired, "SET new%d v", "+OK");
 
-    for (LocalNode node : nodes) {
-      node.send("CONFIG SET maxmemory 50kb");
-    }
+    other.send("CONFIG SET maxmemory 50kb");
     awaitUp(3);
     awaitReplies(other, "SET newer%d v", "-OOM");
     awaitReplies(impaired, "GET k%d", SESSION);

@@ -58,8 +58,9 @@ final class ObjectStoreBackupTest {
       store.fail(request -> {
         if (request.matches("PUT .*MANIFEST") && id.contains(request.split("/", -1)[3])) {
           LocalNode.await()
-              .until(
-                  () -> !fast.send("CONFIG SET timeout 1", "CLIENT LIST").contains("cmd=backup"));
+              .until(() ->
+                  !fast.send("THISNODE CONFIG SET timeout 1", "THISNODE CLIENT LIST")
+                      .contains("cmd=backup"));
           hasWaited.set(true);
         }
         return Fault.NONE;

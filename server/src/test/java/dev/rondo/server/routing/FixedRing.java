@@ -4,6 +4,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.network.transport.NodeAddress;
+import dev.rondo.cluster.upgrade.Feature;
 import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,6 +26,9 @@ public final class FixedRing {
 
   /** The node that still holds all leases, whatever the ring says. */
   @Nullable NodeId leaseholder;
+
+  /** False while a node of the previous release is a member. */
+  boolean isUpgraded = true;
 
   final Map<NodeId, String> centres = new HashMap<>();
 
@@ -69,6 +73,11 @@ public final class FixedRing {
     @Override
     public NodeId self() {
       return id;
+    }
+
+    @Override
+    public boolean has(Feature feature) {
+      return isUpgraded;
     }
 
     @Override

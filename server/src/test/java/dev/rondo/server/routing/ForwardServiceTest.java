@@ -103,7 +103,7 @@ final class ForwardServiceTest {
         "ping",
         "watch k",
         "multi",
-        "client kill 1.1.1.1:1",
+        "client setname other",
         "quit",
         "swapdb 0 1",
         "flushall",

@@ -1,6 +1,5 @@
 package dev.rondo.server.admin.clustermetadata;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.async.Scheduler;
 import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.placement.ring.Topology;
@@ -10,21 +9,13 @@ import dev.rondo.server.admin.commands.ConfigSetListener;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
-import dev.rondo.server.config.MonitoringSettings;
 import dev.rondo.server.config.NetworkSettings;
-import dev.rondo.server.config.Setting;
-import dev.rondo.server.metadata.Exchange;
-import dev.rondo.server.metadata.Item;
-import dev.rondo.server.metadata.Metadata;
-import dev.rondo.server.metadata.Namespace;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps {@code requirepass}, {@code cluster-keep-together} and {@code notify-keyspace-events} equal
- * on all members of a cluster.
+ * Keeps {@code requirepass} and {@code cluster-keep-together} equal on all members of a cluster.
+ * The users and the ring carry them.
  */
 public final class ClusterWideSettings implements ConfigSetListener {
   /** The maximum time that CONFIG SET waits for all nodes to have the new ring. */
@@ -35,52 +26,20 @@ public final class ClusterWideSettings implements ConfigSetListener {
   /** After this time, gossip has brought a ring to all nodes. */
   private static final int GOSSIP_MILLIS = 1_000;
 
-  private static final String EVENTS = MonitoringSettings.NOTIFY_KEYSPACE_EVENTS.name();
-
   private final Config config;
   private final Node node;
   private final Scheduler scheduler;
-  private final Metadata metadata;
-  private final Exchange exchange;
+
   private final SharedUsers users;
 
-  @GuardedBy("this")
-  private @Nullable Item appliedEvents;
+  public ClusterWideSettings(Config config, Node node, SharedUsers users, Scheduler scheduler) {
 
-  public ClusterWideSettings(
-      Config config,
-      Node node,
-      Metadata metadata,
-      Exchange exchange,
-      SharedUsers users,
-      Scheduler scheduler) {
     this.config = config;
     this.node = node;
     this.scheduler = scheduler;
-    this.metadata = metadata;
-    this.exchange = exchange;
+
     this.users = users;
     config.onChange(ClusterSettings.KEEP_TOGETHER, this::keepTogether);
-  }
-
-  /** Call this after the shared settings have started, so that CONFIG SET is applied after them. */
-  public void start() {
-    metadata.afterMerge(this::followEvents);
-  }
-
-  /** A client sets it on its own node, but expects events for all keys. */
-  private void shareEvents(String value, Runnable done) {
-    metadata.put(Namespace.TRANSIENT_SETTINGS, EVENTS, value);
-    followEvents();
-    exchange.show(metadata.items().only(Namespace.TRANSIENT_SETTINGS::equals), done);
-  }
-
-  private synchronized void followEvents() {
-    Item item = metadata.item(Namespace.TRANSIENT_SETTINGS, EVENTS);
-    if (item != null && item.text() != null && !item.equals(appliedEvents)) {
-      appliedEvents = item;
-      config.set(EVENTS, item.text());
-    }
   }
 
   /** To be called a few times a second. */
@@ -90,27 +49,15 @@ public final class ClusterWideSettings implements ConfigSetListener {
 
   @Override
   public void changed(List<Config.Change> changes, Runnable done) {
-    if (valueOf(NetworkSettings.REQUIREPASS, changes).isPresent()) {
-      users.sharePassword(() -> shareOthers(changes, done));
-    } else {
-      shareOthers(changes, done);
-    }
-  }
-
-  private void shareOthers(List<Config.Change> changes, Runnable done) {
     Runnable ringToo =
-        valueOf(ClusterSettings.KEEP_TOGETHER, changes).isPresent()
+        changes.stream().anyMatch(change -> change.isOf(ClusterSettings.KEEP_TOGETHER))
             ? () -> awaitRing(RING_CHANGE_MILLIS / RING_CHECK_MILLIS, done)
             : done;
-    valueOf(MonitoringSettings.NOTIFY_KEYSPACE_EVENTS, changes)
-        .ifPresentOrElse(value -> shareEvents(value, ringToo), ringToo);
-  }
-
-  private static Optional<String> valueOf(Setting<?> setting, List<Config.Change> changes) {
-    return changes.stream()
-        .filter(change -> change.isOf(setting))
-        .map(Config.Change::value)
-        .findFirst();
+    if (changes.stream().anyMatch(change -> change.isOf(NetworkSettings.REQUIREPASS))) {
+      users.sharePassword(ringToo);
+    } else {
+      ringToo.run();
+    }
   }
 
   /** Begins to change the ring as the setting says. */

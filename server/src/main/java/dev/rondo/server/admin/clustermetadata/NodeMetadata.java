@@ -3,6 +3,7 @@ package dev.rondo.server.admin.clustermetadata;
 import dev.rondo.cluster.async.AllOf;
 import dev.rondo.cluster.placement.ring.Ring;
 import dev.rondo.server.acl.Users;
+import dev.rondo.server.admin.commands.ConfigCommands;
 import dev.rondo.server.admin.commands.ConfigSetListener;
 import dev.rondo.server.admin.commands.ConfigSharing;
 import dev.rondo.server.admin.doctor.Layout;
@@ -12,8 +13,10 @@ import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.NetworkSettings;
 import dev.rondo.server.config.Setting;
+import dev.rondo.server.config.SettingScope;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.metadata.Exchange;
+import dev.rondo.server.metadata.Items;
 import dev.rondo.server.metadata.Metadata;
 import dev.rondo.server.metadata.Namespace;
 import dev.rondo.storage.Completion;
@@ -26,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * Connects the {@link Metadata} with this node's settings, its disk and the other nodes.
  * Thread-safe.
  */
-public final class NodeMetadata implements ConfigSharing.Cluster {
+public final class NodeMetadata implements ConfigSharing.Cluster, ConfigCommands.Setter {
   private static final Logger LOG = LoggerFactory.getLogger(NodeMetadata.class);
 
   /** The ring and the users carry these to the other nodes. */
@@ -163,8 +167,23 @@ public final class NodeMetadata implements ConfigSharing.Cluster {
   }
 
   @Override
+  public void set(List<Config.Change> changes, boolean isForAllNodes, Runnable done) {
+    Predicate<Setting<?>> isNoted =
+        setting ->
+            switch (SettingScope.of(setting)) {
+              case NODE -> false;
+              case SERVER -> isForAllNodes;
+              case CLUSTER ->
+                  ClusterSettings.isCluster(config) && !SHARED_OTHERWISE.contains(setting);
+            };
+    Items noted = settings.share(changes, Namespace.TRANSIENT_SETTINGS, isNoted);
+    afterSet.changed(changes, noted.isEmpty() ? done : () -> others.exchange().show(noted, done));
+  }
+
+  @Override
   public void share(List<Config.Change> changes, Completion<Done> done) {
-    settings.share(changes, setting -> !SHARED_OTHERWISE.contains(setting));
+    var _ =
+        settings.share(changes, Namespace.SETTINGS, setting -> !SHARED_OTHERWISE.contains(setting));
     if (changes.stream().anyMatch(change -> change.isOf(NetworkSettings.REQUIREPASS))) {
       users.passwordRequired(); // also if the setting had this value already
     }

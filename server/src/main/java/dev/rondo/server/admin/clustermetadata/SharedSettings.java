@@ -6,8 +6,10 @@ import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.Setting;
 import dev.rondo.server.config.Settings;
 import dev.rondo.server.metadata.Item;
+import dev.rondo.server.metadata.Items;
 import dev.rondo.server.metadata.Metadata;
 import dev.rondo.server.metadata.Namespace;
+import dev.rondo.server.metadata.Stamp;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,12 +19,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The settings that CONFIG SHARE has given to all nodes. A node applies each change once, and all
- * of them again at its start. So a later CONFIG SET holds until then. Thread-safe.
+ * The settings that CONFIG SHARE and CONFIG SET have given to all nodes. The later of the two
+ * decides. A node applies each change once, and all of them again after its start. So a later
+ * change of this node alone holds until then. Thread-safe.
  */
 public final class SharedSettings {
   private static final Logger LOG = LoggerFactory.getLogger(SharedSettings.class);
@@ -56,31 +60,62 @@ public final class SharedSettings {
   /**
    * Changes settings here, all or none, and notes them for the other nodes.
    *
-   * @param isNoted false for a setting that reaches the other nodes in a way of its own
+   * @param namespace decides whether the values survive a restart of all nodes
+   * @param isNoted false for a setting that stays here, or reaches the other nodes in a way of its
+   *     own
+   * @return what was noted
    * @throws ConfigException if this node refuses one
    */
-  public synchronized void share(List<Config.Change> changes, Predicate<Setting<?>> isNoted) {
+  public synchronized Items share(
+      List<Config.Change> changes, Namespace namespace, Predicate<Setting<?>> isNoted) {
     Map<String, String> before = new HashMap<>();
     changes.forEach(change ->
         Settings.find(change.name())
             .filter(isNoted)
             .ifPresent(setting -> before.put(setting.name(), valueOf(setting.name()))));
     config.set(changes);
+    Map<String, Item> noted = new HashMap<>();
     before.forEach((name, value) -> {
       own.putIfAbsent(name, value);
-      applied.put(name, metadata.put(Namespace.SETTINGS, name, valueOf(name)));
+      noted.put(name, note(namespace, name, valueOf(name)));
     });
+    applied.putAll(noted);
+    return Items.EMPTY.merge(namespace, noted);
   }
 
-  /** Lets each node return to its own value; false if the setting is not shared. */
+  /** Lets each node return to its own value; false if neither command has given it another. */
   public synchronized boolean unshare(String anyName) {
-    Optional<String> name = Settings.find(anyName).map(Setting::name).filter(values()::containsKey);
-    name.ifPresent(found -> metadata.put(Namespace.SETTINGS, found, null));
+    Optional<String> name =
+        Settings.find(anyName)
+            .map(Setting::name)
+            .filter(each -> Optional.ofNullable(latest().get(each)).map(Item::text).isPresent());
+    name.ifPresent(found -> note(Namespace.SETTINGS, found, null));
     follow();
     return name.isPresent();
   }
 
-  /** The shared values by name, with secret ones. */
+  /** Adds an item that wins over those of both namespaces, whatever the clock says. */
+  private Item note(Namespace namespace, String name, @Nullable String value) {
+    Stamp durable = metadata.nextStamp(Namespace.SETTINGS, name);
+    Stamp passing = metadata.nextStamp(Namespace.TRANSIENT_SETTINGS, name);
+    Item item = Item.of(durable.isAfter(passing) ? durable : passing, value);
+    metadata.add(namespace, Map.of(name, item));
+    return item;
+  }
+
+  /** The item that decides each setting. */
+  private Map<String, Item> latest() {
+    Items items = metadata.items();
+    Map<String, Item> latest = new TreeMap<>(items.in(Namespace.SETTINGS));
+    items
+        .in(Namespace.TRANSIENT_SETTINGS)
+        .forEach((name, item) ->
+            latest.merge(
+                name, item, (one, other) -> one.stamp().isAfter(other.stamp()) ? one : other));
+    return latest;
+  }
+
+  /** The values of CONFIG SHARE by name, with secret ones. */
   public Map<String, String> values() {
     Map<String, String> values = new TreeMap<>();
     metadata
@@ -96,8 +131,7 @@ public final class SharedSettings {
 
   private synchronized void follow() {
     List<Config.Change> changes = new ArrayList<>();
-    metadata
-        .items(Namespace.SETTINGS)
+    latest()
         .forEach((name, item) -> {
           if (!item.equals(applied.put(name, item))) {
             own.putIfAbsent(name, valueOf(name));

@@ -373,7 +373,7 @@ public final class AclCommands {
 
   private void load(Invocation call) {
     UserFile from = file();
-    background.run(
+    background.start(
         call,
         () -> {
           try {
@@ -381,9 +381,8 @@ public final class AclCommands {
           } catch (UserFile.UnusableException e) {
             throw new CommandException("ERR " + e.reason());
           }
-          return ReplyWriter::ok;
-        },
-        reply -> sharing.publish(Completions.of(_ -> call.reply(reply), call::fail)));
+          sharing.publish(Completions.of(_ -> call.replyOk(), call::fail));
+        });
   }
 
   private void save(Invocation call) {

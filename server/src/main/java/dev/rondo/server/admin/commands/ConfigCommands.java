@@ -1,23 +1,29 @@
 package dev.rondo.server.admin.commands;
 
 import static dev.rondo.server.command.table.CommandFlag.ADMIN;
+import static dev.rondo.server.command.table.CommandFlag.EVERYWHERE;
 import static dev.rondo.server.command.table.CommandFlag.LOADING;
 import static dev.rondo.server.command.table.CommandFlag.NOSCRIPT;
 import static dev.rondo.server.command.table.CommandFlag.STALE;
 import static dev.rondo.server.command.table.CommandGroup.SERVER;
 
-import dev.rondo.resp.ReplyWriter;
+import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Lists;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.server.command.AllNodes;
 import dev.rondo.server.command.Background;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.HelpReply;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.Setting;
+import dev.rondo.server.config.SettingScope;
 import dev.rondo.server.config.Settings;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -30,6 +36,19 @@ import java.util.stream.Stream;
 
 /** Declares CONFIG. Names and values are text in UTF-8, as in the file. */
 public final class ConfigCommands {
+  /** Carries out CONFIG SET. */
+  @FunctionalInterface
+  public interface Setter {
+    /**
+     * Changes settings on this node, and passes them on as their {@link SettingScope} says.
+     *
+     * @param isForAllNodes false if the client addresses one node
+     * @param done runs, on any thread, when the reachable nodes use them
+     * @throws ConfigException if this node refuses one
+     */
+    void set(List<Config.Change> changes, boolean isForAllNodes, Runnable done);
+  }
+
   private static final Handler HELP =
       HelpReply.of(
           "CONFIG",
@@ -37,8 +56,10 @@ public final class ConfigCommands {
           "    Show the settings whose names match one of the glob-style patterns.",
           "SET <setting> <value> [<setting> <value> ...]",
           "    Change settings: all of them, or none when one is refused.",
+          "CHECK <setting> <value> [<setting> <value> ...]",
+          "    Check the values as SET does, and change nothing.",
           "SHARE <setting> <value> [<setting> <value> ...]",
-          "    Change settings on all nodes, also on those that start or join later.",
+          "    Change settings on all nodes permanently.",
           "SHARED",
           "    Show the shared settings.",
           "UNSHARE <setting> [<setting> ...]",
@@ -51,17 +72,16 @@ public final class ConfigCommands {
   private final Config config;
   private final Runnable resetStatistics;
   private final Background background;
-  private final ConfigSetListener shared;
+  private final Setter setter;
 
   /**
    * @param resetStatistics runs for CONFIG RESETSTAT, on an event loop
    * @param background writes the config file, and applies the settings that use files
-   * @param shared notified of changes by CONFIG SET
    */
   public ConfigCommands(
-      Config config, Runnable resetStatistics, Background background, ConfigSetListener shared) {
+      Config config, Runnable resetStatistics, Background background, Setter setter) {
     this.config = config;
-    this.shared = shared;
+    this.setter = setter;
     this.resetStatistics = resetStatistics;
     this.background = background;
   }
@@ -70,6 +90,11 @@ public final class ConfigCommands {
   public List<CommandSpec> rows(CommandSpec... more) {
     Stream<CommandSpec> own =
         Stream.of(
+            CommandSpec.named("config|check", -4, CommandGroup.RONDO, this::check)
+                .flags(ADMIN, NOSCRIPT, LOADING, STALE, EVERYWHERE)
+                .secrets(ConfigCommands::secrets)
+                .summary(
+                    "Checks whether the nodes accept values of settings, and changes nothing."),
             of("get", -3, this::get)
                 .complexity("O(N) with N settings times patterns")
                 .summary("Shows settings."),
@@ -82,6 +107,7 @@ public final class ConfigCommands {
                 .since("2.8.0")
                 .summary("Writes the current settings into the config file."),
             of("set", -4, this::set)
+                .flags(EVERYWHERE)
                 .secrets(ConfigCommands::secrets)
                 .tips("request_policy:all_nodes", "response_policy:all_succeeded")
                 .complexity("O(N) with N settings named")
@@ -150,22 +176,68 @@ public final class ConfigCommands {
 
   private void set(Invocation call) {
     List<Config.Change> changes = changes(call);
-    if (!call.mayWait()) {
-      apply(changes);
-      shared.changed(changes, () -> {});
-      call.replyOk();
-    } else if (changes.stream().anyMatch(ConfigCommands::usesFiles)) {
-      background.run(
-          call,
-          () -> {
-            apply(changes);
-            return ReplyWriter::ok;
-          },
-          ok -> shared.changed(changes, () -> call.reply(ok)));
-    } else {
-      apply(changes);
-      shared.changed(changes, call::replyOk);
+    for (Config.Change change : changes) {
+      if (call.command().isForThisNode() && SettingScope.CLUSTER.includes(change)) {
+        throw refusal(
+            ConfigException.rejected(
+                change.name(), "it cannot differ between nodes; omit THISNODE"));
+      }
     }
+    boolean isForAllNodes = AllNodes.areConcerned(call);
+    afterCheck(
+        call,
+        changes,
+        () -> {
+          if (!call.mayWait()) {
+            apply(changes, isForAllNodes, () -> {});
+            call.replyOk();
+          } else if (changes.stream().anyMatch(ConfigCommands::usesFiles)) {
+            background.start(call, () -> apply(changes, isForAllNodes, call::replyOk));
+          } else {
+            apply(changes, isForAllNodes, call::replyOk);
+          }
+        });
+  }
+
+  private void check(Invocation call) {
+    ConfigSharing.requirePermission(call, "set");
+    afterCheck(call, changes(call), call::replyOk);
+  }
+
+  /** Continues if all nodes that a call concerns accept its changes. */
+  private void afterCheck(Invocation call, List<Config.Change> changes, Runnable next) {
+    try {
+      config.check(changes);
+    } catch (ConfigException e) {
+      throw refusal(e);
+    }
+    List<Config.Change> ofAllNodes = Lists.filter(changes, SettingScope.SERVER::includes);
+    if (ofAllNodes.isEmpty()) {
+      next.run();
+      return;
+    }
+    AllNodes.ask(
+        call,
+        checkOf(ofAllNodes),
+        others -> {
+          others.failures().forEach(ConfigCommands::refuse);
+          next.run();
+        });
+  }
+
+  private static byte[][] checkOf(List<Config.Change> changes) {
+    return Stream.concat(
+            Stream.of("config", "check"),
+            changes.stream().flatMap(change -> Stream.of(change.name(), change.value())))
+        .map(word -> word.getBytes(StandardCharsets.UTF_8))
+        .toArray(byte[][]::new);
+  }
+
+  private static void refuse(NodeId node, Throwable failure) {
+    throw failure instanceof CommandException error
+        ? new CommandException(error.reply() + " (node " + node + ")")
+        : ClusterException.unavailable(
+            "node " + node + " did not answer, so no setting was changed");
   }
 
   /** Whether a change reads certificates or saves the ring. */
@@ -174,9 +246,9 @@ public final class ConfigCommands {
         || change.isOf(ClusterSettings.KEEP_TOGETHER);
   }
 
-  private void apply(List<Config.Change> changes) {
+  private void apply(List<Config.Change> changes, boolean isForAllNodes, Runnable done) {
     try {
-      config.set(changes);
+      setter.set(changes, isForAllNodes, done);
     } catch (ConfigException e) {
       throw refusal(e);
     }

@@ -84,7 +84,7 @@ public final class ConfigSharing {
   }
 
   /** Rules for Redis, such as {@code +@all -config|set}, do not know these subcommands. */
-  private static void requirePermission(Invocation call, String subcommand) {
+  static void requirePermission(Invocation call, String subcommand) {
     byte[][] command = {Bytes.of("config"), Bytes.of(subcommand)};
     Account account = call.session().access().account();
     CommandSpec spec =

@@ -84,6 +84,7 @@ public final class MaxMemoryConfig {
       activate();
     }
     enforceLimits();
+    config.onCheck(EvictionSettings.MAXMEMORY_DATABASE, rules -> requireDatabases(rules, config));
     PARTS.forEach(part -> config.onChange(part, _ -> enforceLimits()));
   }
 
@@ -95,19 +96,24 @@ public final class MaxMemoryConfig {
   public static Limits limits(Config config) {
     int databases = config.get(StorageSettings.DATABASES);
     List<EvictionRule> ofDatabases = config.get(EvictionSettings.MAXMEMORY_DATABASE);
-    for (EvictionRule rule : ofDatabases) {
-      if (Integer.parseInt(rule.subject()) >= databases) {
-        throw ConfigException.rejected(
-            EvictionSettings.MAXMEMORY_DATABASE.name(),
-            "there is no database %s, the last one is %d".formatted(rule.subject(), databases - 1));
-      }
-    }
+    requireDatabases(ofDatabases, config);
     return new Limits(
         databases,
         config.get(EvictionSettings.MAXMEMORY),
         config.get(EvictionSettings.MAXMEMORY_POLICY),
         ofDatabases,
         config.get(EvictionSettings.MAXMEMORY_PATTERN));
+  }
+
+  private static void requireDatabases(List<EvictionRule> rules, Config config) {
+    int databases = config.get(StorageSettings.DATABASES);
+    for (EvictionRule rule : rules) {
+      if (Integer.parseInt(rule.subject()) >= databases) {
+        throw ConfigException.rejected(
+            EvictionSettings.MAXMEMORY_DATABASE.name(),
+            "there is no database %s, the last one is %d".formatted(rule.subject(), databases - 1));
+      }
+    }
   }
 
   private void enforceLimits() {

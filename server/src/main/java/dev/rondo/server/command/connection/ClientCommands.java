@@ -2,6 +2,7 @@ package dev.rondo.server.command.connection;
 
 import static dev.rondo.server.command.table.CommandFlag.ABOUT_CONNECTIONS;
 import static dev.rondo.server.command.table.CommandFlag.ADMIN;
+import static dev.rondo.server.command.table.CommandFlag.EVERYWHERE;
 import static dev.rondo.server.command.table.CommandFlag.KEEPS_CACHING_FLAG;
 import static dev.rondo.server.command.table.CommandFlag.LOADING;
 import static dev.rondo.server.command.table.CommandFlag.NOSCRIPT;
@@ -131,26 +132,26 @@ final class ClientCommands {
   private CommandSpec[] aboutOthers() {
     return new CommandSpec[] {
       of("kill", -3, kill::kill)
-          .flags(ADMIN)
+          .flags(ADMIN, EVERYWHERE)
           .since("2.4.0")
           .complexity(EACH_CLIENT)
           .summary("Closes connections."),
       of("list", -2, list::list)
-          .flags(ADMIN, WHOLE_KEYSPACE, ABOUT_CONNECTIONS)
+          .flags(ADMIN, WHOLE_KEYSPACE, ABOUT_CONNECTIONS, EVERYWHERE)
           .tips("nondeterministic_output")
           .since("2.4.0")
           .complexity(EACH_CLIENT)
           .summary("Shows all connections, or some."),
       of("pause", -3, flow::pause)
-          .flags(ADMIN)
+          .flags(ADMIN, EVERYWHERE)
           .since("3.0.0")
           .summary("Holds back all clients' commands, or those that write, for some time."),
       of("unblock", -3, flow::unblock)
-          .flags(ADMIN)
+          .flags(ADMIN, EVERYWHERE)
           .since("5.0.0")
           .summary("Ends the wait of a client that a command blocks."),
       of("unpause", 2, flow::unpause)
-          .flags(ADMIN)
+          .flags(ADMIN, EVERYWHERE)
           .since("6.2.0")
           .complexity("O(N) with N clients held back")
           .summary("Resumes the commands that CLIENT PAUSE holds back.")

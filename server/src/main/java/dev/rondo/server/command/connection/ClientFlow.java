@@ -1,5 +1,6 @@
 package dev.rondo.server.command.connection;
 
+import dev.rondo.server.command.AllNodes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.waiting.WaitTimeout;
@@ -32,7 +33,7 @@ final class ClientFlow {
       throw new CommandException("ERR CLIENT PAUSE mode must be WRITE or ALL");
     }
     pause.pause(mode, untilMillis(call.argument(2)));
-    call.replyOk();
+    AllNodes.confirm(call);
   }
 
   private long untilMillis(byte[] timeout) {
@@ -46,7 +47,7 @@ final class ClientFlow {
 
   void unpause(Invocation call) {
     pause.unpause();
-    call.replyOk();
+    AllNodes.confirm(call);
   }
 
   /** {@code CLIENT UNBLOCK id [TIMEOUT|ERROR]}. */
@@ -58,8 +59,16 @@ final class ClientFlow {
       throw new CommandException("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
     }
 
-    boolean ended = unblocking.unblock(Numbers.parseLong(call.argument(2)), withError);
-    call.reply(out -> out.integer(ended ? 1 : 0));
+    if (unblocking.unblock(Numbers.parseLong(call.argument(2)), withError)) {
+      call.reply(out -> out.integer(1));
+      return;
+    }
+    AllNodes.ask(
+        call,
+        others -> {
+          long ended = AllNodes.sum(others);
+          call.reply(out -> out.integer(ended));
+        });
   }
 
   private static void checkArgumentCount(Invocation call) {

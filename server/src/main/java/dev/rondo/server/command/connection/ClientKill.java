@@ -2,6 +2,7 @@ package dev.rondo.server.command.connection;
 
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.acl.Users;
+import dev.rondo.server.command.AllNodes;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
@@ -29,16 +30,33 @@ final class ClientKill {
     this.sessions = sessions;
   }
 
+  /** This node is the last, because the caller's own connection may have to close. */
   void kill(Invocation call) {
     if (call.argumentCount() == OLD_FORM_ARGUMENTS) {
-      if (closeAll(hasRemoteAddress(call.text(2)), call) == 0) {
-        throw new CommandException("ERR No such client");
-      }
-      call.replyOk();
+      killByAddress(call);
       return;
     }
-    int killed = closeAll(filters(call), call);
-    call.reply(out -> out.integer(killed));
+    Predicate<Session> chosen = filters(call);
+    AllNodes.ask(
+        call,
+        others -> {
+          long killed = closeAll(chosen, call) + AllNodes.sum(others);
+          call.reply(out -> out.integer(killed));
+        });
+  }
+
+  private void killByAddress(Invocation call) {
+    // in the new form, a node without the client replies 0 instead of an error
+    byte[][] newForm = {Bytes.of("client"), Bytes.of("kill"), Bytes.of("addr"), call.argument(2)};
+    AllNodes.ask(
+        call,
+        newForm,
+        others -> {
+          if (closeAll(hasRemoteAddress(call.text(2)), call) + AllNodes.sum(others) == 0) {
+            throw new CommandException("ERR No such client");
+          }
+          call.replyOk();
+        });
   }
 
   private Predicate<Session> filters(Invocation call) {

@@ -1,6 +1,7 @@
 package dev.rondo.server.command.connection;
 
 import dev.rondo.cluster.data.keyspace.Transaction;
+import dev.rondo.server.command.AllNodes;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.server.redis.syntax.Numbers;
@@ -18,7 +19,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** CLIENT LIST and CLIENT INFO. Clients are listed in the order they connected. */
+/**
+ * CLIENT LIST and CLIENT INFO. Each node's clients are listed in the order they connected, this
+ * node's first.
+ */
 final class ClientList {
 
   private final Sessions sessions;
@@ -30,19 +34,23 @@ final class ClientList {
   }
 
   void info(Invocation call) {
-    answer(List.of(call.session()), call);
+    answer(List.of(call.session()), "", call);
   }
 
   void list(Invocation call) {
-    Arguments in = new Arguments(call.arguments(), 2);
+    List<Session> shown = selected(new Arguments(call.arguments(), 2));
+    AllNodes.ask(call, others -> answer(shown, String.join("", AllNodes.replies(others)), call));
+  }
+
+  private List<Session> selected(Arguments in) {
     if (!in.hasNext()) {
-      answer(inOrder(), call);
-    } else if (in.remaining() == 2 && in.take("TYPE")) {
-      answer(inOrder().stream().filter(ClientType.parse(in.nextText())::includes).toList(), call);
-    } else {
-      Arguments.require(in.take("ID", 1));
-      answer(byId(in.rest()), call);
+      return inOrder();
     }
+    if (in.remaining() == 2 && in.take("TYPE")) {
+      return inOrder().stream().filter(ClientType.parse(in.nextText())::includes).toList();
+    }
+    Arguments.require(in.take("ID", 1));
+    return byId(in.rest());
   }
 
   private List<Session> inOrder() {
@@ -57,7 +65,7 @@ final class ClientList {
         .toList();
   }
 
-  private void answer(List<Session> shown, Invocation call) {
+  private void answer(List<Session> shown, String ofOtherNodes, Invocation call) {
     Map<Session, WatchedKeys> watching = new HashMap<>();
     Set<Key> keys = new LinkedHashSet<>();
     for (Session session : shown) {
@@ -68,13 +76,13 @@ final class ClientList {
       }
     }
     if (watching.isEmpty()) {
-      String lines = lines(shown, Set.of());
+      String lines = lines(shown, Set.of()) + ofOtherNodes;
       call.reply(out -> out.verbatim("txt", lines));
     } else {
       call.transact(
           List.copyOf(keys),
           view -> touched(watching, view),
-          (touched, out) -> out.verbatim("txt", lines(shown, touched)));
+          (touched, out) -> out.verbatim("txt", lines(shown, touched) + ofOtherNodes));
     }
   }
 

@@ -29,6 +29,7 @@ final class AuditedCommands {
           "cluster|count-failure-reports",
           "cluster|replicas",
           "cluster|slaves",
+          "config|check",
           "config|get",
           "config|shared",
           "doctor|node",

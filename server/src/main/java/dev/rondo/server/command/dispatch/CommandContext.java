@@ -26,6 +26,8 @@ public interface CommandContext {
 
   CommandReports reports();
 
+  FanOut fanOut();
+
   /** The policy for requests that specify no consistency. */
   ConsistencyPolicy consistencyPolicy();
 

@@ -37,6 +37,11 @@ public interface CommandRouting {
     return true;
   }
 
+  /** Runs administrative commands on the other nodes. */
+  default FanOut fanOut() {
+    return FanOut.NONE;
+  }
+
   /** Runs the commands that wait in a pipeline. */
   default Batching batching() {
     return Batching.NONE;

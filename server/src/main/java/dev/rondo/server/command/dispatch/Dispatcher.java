@@ -83,11 +83,11 @@ public final class Dispatcher implements CommandContext {
   }
 
   /**
-   * A dispatcher for commands that other nodes forward: it uses their original names, runs them on
-   * the given keyspace, and neither forwards nor blocks them.
+   * A dispatcher for commands that other nodes forward: it uses their original names, and neither
+   * forwards nor blocks them.
    */
-  public Dispatcher forOtherNodes(Keyspace target) {
-    return local(table.withOwnNames(), target, checks, reports.forOtherNodes(), policy);
+  public Dispatcher forOtherNodes() {
+    return local(table.withOwnNames(), keyspace, checks, reports.forOtherNodes(), policy);
   }
 
   @Override
@@ -108,6 +108,11 @@ public final class Dispatcher implements CommandContext {
   @Override
   public Keyspace keyspace() {
     return keyspace;
+  }
+
+  @Override
+  public FanOut fanOut() {
+    return routing.fanOut();
   }
 
   public Batching batching() {

@@ -1,6 +1,8 @@
 package dev.rondo.server.command.scripting;
 
+import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.data.keyspace.Transaction;
+import dev.rondo.server.command.AllNodes;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
@@ -169,6 +171,12 @@ final class EvalCommand {
           cache.load(script);
           return script.sha();
         };
-    runner.onScriptThread(call, List.of(), work, (sha, out) -> out.bulk(sha));
+    // a node that misses it gets the text with the first EVALSHA that is forwarded to it
+    runner.onScriptThread(
+        call,
+        List.of(),
+        work,
+        Completions.of(
+            sha -> AllNodes.ask(call, _ -> call.reply(out -> out.bulk(sha))), call::fail));
   }
 }

@@ -230,8 +230,7 @@ final class FunctionCommands {
   // Subcommands for running functions.
 
   void kill(Invocation call) {
-    scriptThreads.kill(true);
-    call.replyOk();
+    new KillCommand(scriptThreads, true).handle(call);
   }
 
   void stats(Invocation call) {

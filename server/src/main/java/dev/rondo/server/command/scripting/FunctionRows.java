@@ -2,6 +2,7 @@ package dev.rondo.server.command.scripting;
 
 import static dev.rondo.server.command.table.CommandFlag.ALLOW_BUSY;
 import static dev.rondo.server.command.table.CommandFlag.DENYOOM;
+import static dev.rondo.server.command.table.CommandFlag.EVERYWHERE;
 import static dev.rondo.server.command.table.CommandFlag.LOADING;
 import static dev.rondo.server.command.table.CommandFlag.NOSCRIPT;
 import static dev.rondo.server.command.table.CommandFlag.STALE;
@@ -96,7 +97,7 @@ final class FunctionRows {
                 .complexity("O(N) with N libraries in the payload")
                 .summary("Adds the libraries that FUNCTION DUMP gave."),
             row("kill", 2, functions::kill)
-                .flags(NOSCRIPT, ALLOW_BUSY)
+                .flags(NOSCRIPT, ALLOW_BUSY, EVERYWHERE)
                 .tips("request_policy:all_shards", "response_policy:one_succeeded")
                 .summary("Kills functions that take too long."),
             row("stats", 2, functions::stats)

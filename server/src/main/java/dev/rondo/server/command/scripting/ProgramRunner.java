@@ -22,6 +22,7 @@ import dev.rondo.server.redis.lua.LuaOutcome;
 import dev.rondo.server.redis.lua.LuaState;
 import dev.rondo.server.redis.syntax.Numbers;
 import dev.rondo.server.session.Session;
+import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,7 +115,10 @@ final class ProgramRunner {
     Runnable onThreads =
         () ->
             onScriptThread(
-                call, keys, Transaction.of(kind, view -> onThisThread(view, work)), reply);
+                call,
+                keys,
+                Transaction.of(kind, view -> onThisThread(view, work)),
+                call.answering(reply));
     InlineScripts inline = scriptThreads.inline();
     // a read may run on a node that has to fetch its key
     if (call.mayWait()
@@ -145,17 +149,13 @@ final class ProgramRunner {
 
   /** Runs work on a script thread (inside EXEC, the current one), and replies with the result. */
   <T> void onScriptThread(
-      Invocation call, List<Key> keys, Transaction<T> work, BiConsumer<T, ReplyWriter> reply) {
+      Invocation call, List<Key> keys, Transaction<T> work, Completion<T> done) {
     if (!(call.keyspace() instanceof TransactionKeyspace)) {
       call.inTurn(turn ->
           transactions.run(
-              call.keyspace(),
-              keys,
-              call.consistency(),
-              ofClient(call, work, turn),
-              call.answering(reply)));
+              call.keyspace(), keys, call.consistency(), ofClient(call, work, turn), done));
     } else {
-      call.transact(keys, work, reply);
+      call.transact(keys, work, done);
     }
   }
 

@@ -11,6 +11,7 @@ import static dev.rondo.server.command.table.CommandFlag.SKIP_MONITOR;
 import static dev.rondo.server.command.table.CommandFlag.STALE;
 import static dev.rondo.server.command.table.CommandGroup.SCRIPTING;
 
+import dev.rondo.server.command.AllNodes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
@@ -22,7 +23,6 @@ import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.HelpReply;
 import dev.rondo.server.command.table.KeySpec;
 import dev.rondo.server.metadata.Exchange;
-import dev.rondo.server.redis.syntax.Arguments;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -171,8 +171,8 @@ public final class ScriptingCommands {
                 .flags(LOADING, STALE)
                 .since("5.0.0")
                 .summary("Explains the subcommands."),
-            row("kill", 2, this::kill)
-                .flags(NOSCRIPT, ALLOW_BUSY)
+            row("kill", 2, new KillCommand(scriptThreads, false))
+                .flags(NOSCRIPT, ALLOW_BUSY, EVERYWHERE)
                 .tips("request_policy:all_shards", "response_policy:one_succeeded")
                 .since("2.6.0")
                 .summary("Kills scripts that take too long."),
@@ -220,17 +220,10 @@ public final class ScriptingCommands {
   }
 
   private void flush(Invocation call) {
-    Arguments in = new Arguments(call.arguments(), 2);
-    var _ = in.take("SYNC") || in.take("ASYNC");
-    if (in.hasNext()) {
+    if (!ScriptCache.isValidFlush(call.arguments())) {
       throw new CommandException("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
     }
     cache.clear();
-    call.replyOk();
-  }
-
-  private void kill(Invocation call) {
-    scriptThreads.kill(false);
-    call.replyOk();
+    AllNodes.ask(call, _ -> call.replyOk());
   }
 }

@@ -27,6 +27,7 @@ public final class Command {
   private final byte[][] arguments;
 
   private final long sizeBytes;
+  private final boolean isForThisNode;
 
   // Threads that race compute equal immutable values.
   private @Nullable Key firstKey;
@@ -36,6 +37,11 @@ public final class Command {
    * @param spec null if there is no such command
    */
   public Command(@Nullable CommandSpec spec, byte[][] arguments) {
+    this(spec, arguments, false);
+  }
+
+  private Command(@Nullable CommandSpec spec, byte[][] arguments, boolean isForThisNode) {
+    this.isForThisNode = isForThisNode;
     this.spec = spec == null ? UNKNOWN : spec;
     this.arguments = arguments;
     long bytes = 0;
@@ -43,6 +49,16 @@ public final class Command {
       bytes += argument.length;
     }
     this.sizeBytes = bytes;
+  }
+
+  /** The same command behind THISNODE. */
+  public Command forThisNode() {
+    return new Command(spec, arguments, true);
+  }
+
+  /** Whether the client has restricted the command to one node with THISNODE. */
+  public boolean isForThisNode() {
+    return isForThisNode;
   }
 
   /** Whether the table has such a command. */

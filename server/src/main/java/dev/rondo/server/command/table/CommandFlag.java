@@ -45,7 +45,8 @@ public enum CommandFlag {
   /** May be sent by a client that has subscriptions and speaks RESP2. */
   FOR_SUBSCRIBERS(false),
   /**
-   * In a cluster it runs independently on every node; unreachable nodes are skipped: SCRIPT LOAD.
+   * On the client port it concerns all live nodes, which its handler asks with {@code AllNodes}:
+   * CLIENT KILL, SCRIPT LOAD. In a cluster's EXEC it runs after the commit.
    */
   EVERYWHERE(false),
   /**

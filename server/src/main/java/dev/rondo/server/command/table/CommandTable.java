@@ -151,6 +151,11 @@ public final class CommandTable {
     return null;
   }
 
+  /** The declaration of a top-level command by its original name, even if it was renamed. */
+  public CommandSpec original(String name) {
+    return rows.stream().filter(row -> row.name().equals(name)).findFirst().orElseThrow();
+  }
+
   /** The declaration of {@code name} or {@code container|subcommand}, or null. */
   public @Nullable CommandSpec findFullName(String name) {
     int bar = name.indexOf('|');

@@ -207,7 +207,7 @@ public final class QueuedTransaction {
   }
 
   /** The length of all arguments. */
-  private long bytes() {
+  public long bytes() {
     long bytes = 0;
     for (Queued queued : commands) {
       for (byte[] argument : queued.command().arguments()) {
@@ -250,6 +250,26 @@ public final class QueuedTransaction {
   /** Some of the commands, with the watched keys. */
   public QueuedTransaction only(Predicate<Queued> chosen) {
     return new QueuedTransaction(database, Lists.filter(commands, chosen), watched);
+  }
+
+  /** Other commands in the place of these, with the same watched keys. */
+  public QueuedTransaction with(List<Queued> others) {
+    return new QueuedTransaction(database, others, watched);
+  }
+
+  /** Consecutive parts without watched keys, in which each chosen command is a part by itself. */
+  public List<QueuedTransaction> splitAround(Predicate<Queued> chosen) {
+    List<QueuedTransaction> parts = new ArrayList<>(1);
+    int start = 0;
+    for (int end = 1; end <= commands.size(); end++) {
+      if (end == commands.size()
+          || chosen.test(commands.get(end - 1))
+          || chosen.test(commands.get(end))) {
+        parts.add(new QueuedTransaction(database, commands.subList(start, end), WatchedKeys.NONE));
+        start = end;
+      }
+    }
+    return parts;
   }
 
   /** The other commands, without watched keys. */

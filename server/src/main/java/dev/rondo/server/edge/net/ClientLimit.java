@@ -57,7 +57,7 @@ public final class ClientLimit {
           maxOpenFiles,
           most);
     }
-    config.onChange(NetworkSettings.MAXCLIENTS, value -> check(value, most));
+    config.onCheck(NetworkSettings.MAXCLIENTS, value -> check(value, most));
     if (config.get(FailoverSettings.SENTINEL_PORT) != 0 && 2L * wanted > most) {
       LOG.warn(
           "the limit on open files allows {} clients in all, including those of sentinel-port; raise 'ulimit -n' for maxclients on each port",

@@ -63,7 +63,7 @@ final class ConfigCommand implements Callable<Integer> {
       @Parameters(paramLabel = "NAME", description = "Name of the setting.") String name)
       throws IOException, InterruptedException {
     if (ask(node, "UNSHARE", List.of(name)).number() == 0) {
-      throw new IOException(name + " is not among those that 'rondo config list' shows");
+      throw new IOException(name + " has no value for all nodes");
     }
     spec.commandLine().getOut().println("OK");
   }

@@ -88,7 +88,7 @@ class NodeMetadataTest {
     config.set("timeout", "5");
     var _ = settings(two, config);
     SharedSettings first = settings(one, Config.defaults());
-    first.share(List.of(new Config.Change("TIMEOUT", "7")), _ -> true);
+    first.share(List.of(new Config.Change("TIMEOUT", "7")), Namespace.SETTINGS, _ -> true);
     one.put(Namespace.SETTINGS, "of-a-later-version", "1");
     exchange();
     assertThat(config.format("timeout")).contains("7");
@@ -100,12 +100,49 @@ class NodeMetadataTest {
     assertThat(config.format("timeout")).contains("5");
   }
 
+  private static void share(SharedSettings settings, Namespace namespace, String timeout) {
+    settings.share(List.of(new Config.Change("timeout", timeout)), namespace, _ -> true);
+  }
+
+  @Test
+  void laterOfSetAndShareDecidesWhateverTheClockSays() {
+    Config config = Config.defaults();
+    config.set("timeout", "5");
+    var _ = settings(two, config);
+    SharedSettings first = settings(one, Config.defaults());
+    List<Namespace> both = List.of(Namespace.SETTINGS, Namespace.TRANSIENT_SETTINGS);
+    for (int i = 0; i < 4; i++) {
+      time.set(1000 - 100 * i);
+      share(first, both.get(i % 2), "1" + i);
+      exchange();
+      assertThat(config.format("timeout")).contains("1" + i);
+    }
+
+    assertThat(first.unshare("timeout")).isTrue();
+    exchange();
+    assertThat(config.format("timeout")).contains("5");
+    assertThat(first.unshare("timeout")).isFalse();
+  }
+
+  @Test
+  void onlyASharedValueSurvivesARestartOfAllNodes() {
+    SharedSettings first = settings(one, Config.defaults());
+    share(first, Namespace.SETTINGS, "7");
+    share(first, Namespace.TRANSIENT_SETTINGS, "8");
+    one.save();
+
+    Config restarted = Config.defaults();
+    var _ = settings(new Metadata(file, time::incrementAndGet, 1), restarted);
+    assertThat(restarted.format("timeout")).contains("7");
+  }
+
   @Test
   void refusedSettingIsNotShared() {
     SharedSettings first = settings(one, Config.defaults());
     assertThatThrownBy(() ->
             first.share(
                 List.of(new Config.Change("timeout", "7"), new Config.Change("hz", "x")),
+                Namespace.SETTINGS,
                 _ -> true))
         .isInstanceOf(ConfigException.class);
     assertThat(first.values()).isEmpty();

@@ -84,7 +84,10 @@ final class AdminClient implements AutoCloseable {
                     config,
                     () -> events.add("reset"),
                     new Background(this::execute),
-                    ConfigSetListener.NONE)
+                    (changes, _, done) -> {
+                      config.set(changes);
+                      done.run();
+                    })
                 .rows(),
             new InfoCommand((sections, isDirect) -> InfoReport.render(stats(), sections, isDirect))
                 .rows(),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandFacts;
 import dev.rondo.server.command.Transcript;
+import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.server.command.table.CommandSpec;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,7 +42,10 @@ final class AdminTranscriptTest {
   /** CLUSTER MYSHARDID is newer than the rest, and MODULE has here what there is to answer. */
   @Test
   void declarationsMatchRedis() throws IOException {
-    assertThat(CommandFacts.of(allRows())).containsExactlyInAnyOrderElementsOf(recorded());
+    List<CommandSpec> ofRedis =
+        allRows().stream().filter(row -> row.group() != CommandGroup.RONDO).toList();
+
+    assertThat(CommandFacts.of(ofRedis)).containsExactlyInAnyOrderElementsOf(recorded());
   }
 
   @Test

@@ -9,6 +9,7 @@ import dev.rondo.server.command.Clients.Client;
 import dev.rondo.server.command.bitmaps.BitmapCommands;
 import dev.rondo.server.command.connection.ConnectionCommands;
 import dev.rondo.server.command.connection.Unblocking;
+import dev.rondo.server.command.consistency.ConsistencyCommands;
 import dev.rondo.server.command.strings.StringCommands;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.transactions.TransactionCommands;
@@ -107,6 +108,28 @@ final class CommandCommandsTest {
           """)
   void answersAsRedis(String line, String reply) {
     assertThat(client.send(line)).isEqualTo(reply);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '>',
+      textBlock =
+          """
+          GETKEYS AT ONE GET k > *1 $1 k
+          GETKEYS at r=1 W=3 mset a b c d > *2 $1 a $1 c
+          GETKEYSANDFLAGS AT ALL set a b > *1 *2 $1 a *2 +OW +update
+          GETKEYS AT ALL MULTI > -ERR The command has no key arguments
+          GETKEYS AT ONE nosuch k > -ERR Invalid command specified
+          GETKEYS AT ONE GET a b > -ERR Invalid number of arguments specified for command
+          GETKEYS AT ONE > -ERR Invalid number of arguments specified for command
+          GETKEYS AT R=1 W=1 > -ERR Invalid arguments specified for command
+          """)
+  void findsTheKeysBehindAt(String question, String reply) {
+    Clients withAt =
+        new Clients(all ->
+            Stream.concat(rows(all).stream(), new ConsistencyCommands().rows().stream()).toList());
+
+    assertThat(withAt.connect().send("COMMAND " + question)).isEqualTo(reply);
   }
 
   @Test

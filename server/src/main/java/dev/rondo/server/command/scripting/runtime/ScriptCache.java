@@ -2,6 +2,7 @@ package dev.rondo.server.command.scripting.runtime;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.redis.syntax.Arguments;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -108,6 +109,13 @@ public final class ScriptCache {
   /** The size of their texts. */
   public synchronized long bytes() {
     return evaluatedBytes + loadedBytes;
+  }
+
+  /** Whether SCRIPT FLUSH accepts the options of a call. */
+  public static boolean isValidFlush(byte[][] arguments) {
+    Arguments in = new Arguments(arguments, 2);
+    var _ = in.take("SYNC") || in.take("ASYNC");
+    return !in.hasNext();
   }
 
   /** Removes all scripts. */
