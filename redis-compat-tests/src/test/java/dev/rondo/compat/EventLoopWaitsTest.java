@@ -71,9 +71,7 @@ class EventLoopWaitsTest {
 
   @Test
   void inACluster() throws Exception {
-    Prerequisites.requireProgram("openssl");
-    List<String> certify = List.of("../scripts/certificates", directory.toString(), "node");
-    assertThat(Program.run(LIMIT, "", certify).exitCode()).isZero();
+    certify();
     List<Integer> ports = RondoCluster.freePorts(4);
     try (RondoProcess first = start(ports.get(2), member(ports.get(0), ports.get(0)));
         LoopWatch firstWatch = new LoopWatch(ports.get(2))) {
@@ -89,21 +87,50 @@ class EventLoopWaitsTest {
 
         assertThat(firstWatch.end()).isEmpty();
 
-        // a transaction cannot wait for another thread, which shows that the watch notices a call
-        client.call("MULTI");
-        client.call("CONFIG", "SET", "tls-ca-cert-file", directory + "/./ca.crt");
-        client.call("EXEC");
-        assertThat(secondWatch.end()).isNotEmpty().allMatch(call -> call.contains(".edge.tls."));
+        changeCertificateInTransaction(second);
+        assertThat(secondWatch.end()).isEmpty();
       }
     }
   }
 
+  /** A single node's transaction cannot wait for another thread, so it reads the file in place. */
+  @Test
+  void theWatchNoticesACall() throws Exception {
+    certify();
+    int debugPort = RondoCluster.freePorts(1).getFirst();
+    String options = "--tls-cluster yes" + certificateOptions();
+    try (RondoProcess node = start(debugPort, List.of(options.split(" ")));
+        LoopWatch watch = new LoopWatch(debugPort)) {
+      changeCertificateInTransaction(node);
+
+      assertThat(watch.end()).isNotEmpty().allMatch(call -> call.contains(".edge.tls."));
+    }
+  }
+
+  private void changeCertificateInTransaction(RondoProcess node) {
+    try (RawClient client = node.connect()) {
+      client.call("MULTI");
+      client.call("CONFIG", "SET", "tls-ca-cert-file", directory + "/./ca.crt");
+      assertThat(client.call("EXEC").children()).containsExactly(Reply.line("+OK"));
+    }
+  }
+
+  private void certify() throws Exception {
+    Prerequisites.requireProgram("openssl");
+    List<String> certify = List.of("../scripts/certificates", directory.toString(), "node");
+    assertThat(Program.run(LIMIT, "", certify).exitCode()).isZero();
+  }
+
+  private String certificateOptions() {
+    return " --tls-cert-file %1$s/node.crt --tls-key-file %1$s/node.key --tls-ca-cert-file %1$s/ca.crt"
+        .formatted(directory);
+  }
+
   private List<String> member(int port, int seedPort) {
     String options =
-        ("--port %d --bind 127.0.0.1 --seeds localhost:%d --cluster-replicas 1 --tls-cluster yes"
-                + " --tls-cert-file %3$s/node.crt --tls-key-file %3$s/node.key"
-                + " --tls-ca-cert-file %3$s/ca.crt")
-            .formatted(port, seedPort, directory);
+        "--port %d --bind 127.0.0.1 --seeds localhost:%d --cluster-replicas 1 --tls-cluster yes"
+                .formatted(port, seedPort)
+            + certificateOptions();
     return List.of(options.split(" "));
   }
 

@@ -75,4 +75,18 @@ class SingleNodeTest {
           .startsWith(":50001\n$2\nx!\n");
     }
   }
+
+  @Test
+  void clientCachingAppliesToTheCommandBehindAt() throws IOException {
+    try (LocalNode node = new LocalNode(directory).start()) {
+      assertThat(
+              node.send(
+                  "HELLO 3",
+                  "CLIENT TRACKING ON OPTIN",
+                  "CLIENT CACHING YES",
+                  "AT ONE GET k",
+                  "INFO"))
+          .contains("tracking_total_keys:1");
+    }
+  }
 }
