@@ -23,6 +23,6 @@ USER 900
 VOLUME /var/lib/rondo
 WORKDIR /var/lib/rondo
 # clients, other nodes, Sentinel, metrics
-EXPOSE 6379 16379 26379 9121
+EXPOSE 6379 16379 26379 36379 9121
 ENTRYPOINT ["rondo"]
 CMD ["server", "--dir", "/var/lib/rondo"]

@@ -4,6 +4,7 @@
 #   redis-cli -p 7001 set k v
 #
 # Applications in the same network use the sentinels node1:26379, node2:26379 and node3:26379.
+# Cluster clients there use port 36379.
 # The ports are open to this machine only, so there is no password.
 name: rondo
 

@@ -64,6 +64,7 @@ spec:
   selector: {app: rondo}
   ports:
     - {name: redis, port: 6379}
+    - {name: direct, port: 36379}
     - {name: nodes, port: 16379}
     - {name: sentinel, port: 26379}
     - {name: metrics, port: 9121}
@@ -125,6 +126,7 @@ spec:
             - {name: RONDO_ADMIN_BIND, value: 0.0.0.0}
           ports:
             - {name: redis, containerPort: 6379}
+            - {name: direct, containerPort: 36379}
             - {name: nodes, containerPort: 16379}
             - {name: sentinel, containerPort: 26379}
             - {name: metrics, containerPort: 9121}
@@ -166,4 +168,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 50Gi}
-# Written by "scripts/chart generate" from deploy/chart: 998344bcaa080715
+# Written by "scripts/chart generate" from deploy/chart: 5a1fe4e7604dcbfe

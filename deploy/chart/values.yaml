@@ -63,8 +63,8 @@ tls:
   # The setting tls-cluster. A running cluster needs one upgrade with "optional" first.
   betweenNodes: "yes"
 
-# The setting direct-port, for example 6381: cluster clients go straight to the leaseholder. 0 for none.
-directPort: 0
+# The setting direct-port, for cluster clients. -1 is 36379, or 26379 without Sentinel; 0 for none.
+directPort: -1
 
 sentinel:
   enabled: true

@@ -61,3 +61,9 @@ securityContext:
 {{- define "rondo.tlsVolume" -}}
 - {name: tls, secret: {secretName: {{ .Values.tls.secret }}, defaultMode: 0440}}
 {{- end }}
+
+{{/* The port on which the nodes listen for cluster clients; empty for none. */}}
+{{- define "rondo.directPort" -}}
+{{- if lt (int .Values.directPort) 0 }}{{ ternary 36379 26379 .Values.sentinel.enabled }}
+{{- else if .Values.directPort }}{{ .Values.directPort }}{{ end }}
+{{- end }}

@@ -23,7 +23,7 @@ spec:
     - from: {{ toJson . }}
     {{- end }}
     - from: {{ toJson .Values.networkPolicy.clients }}
-      ports: [{port: 6379}, {port: 26379}{{ with .Values.directPort }}, {port: {{ . }}}{{ end }}]
+      ports: [{port: 6379}, {port: 26379}{{ with include "rondo.directPort" . }}, {port: {{ . }}}{{ end }}]
     - from: {{ toJson .Values.networkPolicy.monitoring }}
       ports: [{port: 9121}]
 {{- end }}

@@ -85,8 +85,8 @@ spec:
             - name: RONDO_CLUSTER_PREVIOUS_SECRET
               valueFrom: {secretKeyRef: {name: {{ include "rondo.secret" . }}, key: cluster-previous, optional: true}}
             - {name: RONDO_NODE_MEMORY, value: {{ quote .Values.memory }}}
-            {{- with .Values.directPort }}
-            - {name: RONDO_DIRECT_PORT, value: {{ quote . }}}
+            {{- if ge (int .Values.directPort) 0 }}
+            - {name: RONDO_DIRECT_PORT, value: {{ quote .Values.directPort }}}
             {{- end }}
             {{- if .Values.sentinel.enabled }}
             - {name: RONDO_SENTINEL_PORT, value: "26379"}
@@ -138,7 +138,7 @@ spec:
             {{- end }}
           ports:
             - {name: redis, containerPort: 6379}
-            {{- with .Values.directPort }}
+            {{- with include "rondo.directPort" . }}
             - {name: direct, containerPort: {{ . }}}
             {{- end }}
             - {name: nodes, containerPort: 16379}

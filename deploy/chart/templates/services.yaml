@@ -20,7 +20,7 @@ spec:
   selector: {app: {{ .Release.Name }}}
   ports:
     - {name: redis, port: 6379}
-    {{- with .Values.directPort }}
+    {{- with include "rondo.directPort" . }}
     - {name: direct, port: {{ . }}}
     {{- end }}
     - {name: nodes, port: 16379}

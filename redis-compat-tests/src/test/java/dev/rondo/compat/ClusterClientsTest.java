@@ -7,6 +7,7 @@ import static redis.clients.jedis.params.SetParams.setParams;
 import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.RedisUnderTest;
+import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.ServerKind;
 import dev.rondo.compat.support.SharedServers;
 import dev.rondo.compat.support.SharesServers;
@@ -50,7 +51,6 @@ import redis.clients.jedis.exceptions.JedisClusterOperationException;
 class ClusterClientsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int MANY = Effort.of(600, 2_000);
-  private static final long NODES = 3;
 
   private final RedisUnderTest cluster;
 
@@ -130,8 +130,8 @@ class ClusterClientsTest {
         keys("key:").forEach(key -> read.add(pipeline.get(key)));
       }
       assertThat(read).extracting(Response::get).containsExactlyElementsOf(keys("value of key:"));
-      // It adds up what each node says of the whole cluster.
-      Awaitility.await().until(() -> jedis.dbSize() == NODES * MANY);
+      Awaitility.await().until(() -> jedis.dbSize() == MANY);
+      assertThat(jedis.keys("key:*")).hasSize(MANY);
     }
   }
 
@@ -232,8 +232,8 @@ class ClusterClientsTest {
       assertThat(LettuceFutures.awaitAll(60, TimeUnit.SECONDS, replies.toArray(RedisFuture[]::new)))
           .isTrue();
       Awaitility.await().until(() -> new HashSet<>(redis.keys("key:*")).size() == MANY);
-      // It adds up what each node says of the whole cluster.
-      Awaitility.await().until(() -> redis.dbsize() == NODES * MANY);
+      Awaitility.await().until(() -> redis.dbsize() == MANY);
+      assertThat(redis.keys("key:*")).hasSize(MANY);
     });
   }
 
@@ -263,7 +263,13 @@ class ClusterClientsTest {
     Prerequisites.requireProgram("redis-cli");
     Program.Result result =
         Program.run(
-            LIMIT, "", List.of("redis-cli", "--cluster", "check", "127.0.0.1:" + cluster.port()));
+            LIMIT,
+            "",
+            List.of(
+                "redis-cli",
+                "--cluster",
+                "check",
+                "127.0.0.1:" + RondoCluster.directPort(cluster)));
 
     assertThat(result.output())
         .contains("[OK] All nodes agree about slots configuration.")

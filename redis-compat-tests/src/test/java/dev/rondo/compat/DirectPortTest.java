@@ -39,7 +39,7 @@ import redis.clients.jedis.JedisCluster;
 import redis.clients.jedis.UnifiedJedis;
 import redis.clients.jedis.exceptions.JedisException;
 
-/** Three nodes with {@code direct-port}. */
+/** Three nodes whose client ports show the slot map, too. */
 class DirectPortTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int NODES = 3;
@@ -63,6 +63,8 @@ class DirectPortTest {
                     "" + directPorts.get(i),
                     "--admin-port",
                     "" + adminPorts.get(i)),
+            "--cluster-as-one-server",
+            "no",
             "--cluster-request-timeout",
             RondoCluster.PATIENCE_MILLIS,
             "--shutdown-drain-time",

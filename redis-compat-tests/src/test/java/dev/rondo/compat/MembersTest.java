@@ -190,7 +190,7 @@ class MembersTest {
     start(1, seeds);
     RondoProcess lost = start(2, seeds);
     await(() -> nodes.stream().allMatch(node -> RondoCluster.upNodes(node) == 3));
-    assertThat(call(first, "CLUSTER", "SLOTS").children()).hasSize(3);
+    assertThat(call(first, "CLUSTER", "RANGES").children()).hasSize(3);
     call(first, "CONFIG", "SET", "notify-keyspace-events", "Ex");
     String lostId = call(lost, "CLUSTER", "MYID").string();
     lose(lost);

@@ -22,15 +22,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * The setup for all clients in CLIENTS.md. Debian, conda-forge and npm have neither go-redis 9 nor
- * rueidis, so these tests send the commands that the sources of the two libraries send.
+ * The default ports of a cluster. Debian, conda-forge and npm have neither go-redis 9 nor rueidis,
+ * so these tests send the commands that the sources of the two libraries send.
  */
 class OneSetupTest {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final int NODES = 3;
   private static final Reply OK = Reply.line("+OK");
-  private static final Reply NO_CLUSTER =
-      Reply.line("-ERR This instance has cluster support disabled");
 
   private static List<Integer> directPorts;
   private static int sentinelPort;
@@ -40,21 +38,20 @@ class OneSetupTest {
   @BeforeAll
   static void start() {
     RondoProcess.requirePackaged();
-    directPorts = RondoCluster.freePorts(NODES);
     sentinelPort = RondoCluster.freePorts(1).getFirst();
     cluster =
         RondoCluster.start(
             NODES,
-            i ->
-                List.of(
-                    "--direct-port",
-                    "" + directPorts.get(i),
-                    "--sentinel-port",
-                    i == 0 ? "" + sentinelPort : "0"),
-            "--cluster-as-one-server",
-            "yes",
+            i -> List.of("--sentinel-port", i == 0 ? "" + sentinelPort : "0"),
             "--cluster-request-timeout",
             RondoCluster.PATIENCE_MILLIS);
+    directPorts = cluster.nodes().stream().map(RondoCluster::directPort).toList();
+  }
+
+  private static Reply noCluster() {
+    return Reply.line(
+        "-ERR This instance has cluster support disabled on this port: cluster clients must use the direct port "
+            + directPorts.getFirst());
   }
 
   @AfterAll
@@ -114,7 +111,7 @@ class OneSetupTest {
       assertThat(call(plain, "HELLO").children()).contains(Reply.bulk("standalone"));
       assertThat(call(direct, "HELLO").children()).contains(Reply.bulk("cluster"));
       for (String map : List.of("CLUSTER SLOTS", "CLUSTER SHARDS", "CLUSTER NODES")) {
-        assertThat(call(plain, map)).isEqualTo(NO_CLUSTER);
+        assertThat(call(plain, map)).isEqualTo(noCluster());
         await().untilAsserted(() -> assertListsPorts(call(direct, map).encode(), directPorts));
       }
       // phpredis crashes on MOVED if the slot map has no replica of the slot
@@ -134,8 +131,25 @@ class OneSetupTest {
     assertThat(RondoProcess.command(LIMIT, "status", "--port", port).output())
         .contains(":" + cluster.node(1).port());
     String bench = "bench --cluster --sessions 50 --clients 3 --warm-up 0 --requests 200 --port ";
-    assertThat(RondoProcess.command(LIMIT, (bench + directPorts.getFirst()).split(" ")).output())
-        .containsPattern("\n0 of \\d+ acknowledged writes lost");
+    for (String seed : List.of(port, "" + directPorts.getFirst())) {
+      assertThat(RondoProcess.command(LIMIT, (bench + seed).split(" ")).output())
+          .containsPattern("\n0 of \\d+ acknowledged writes lost");
+    }
+    assertThat(RondoProcess.command(LIMIT, "key", "a", "--port", port).output())
+        .contains(":" + cluster.node(0).port(), ":" + cluster.node(1).port());
+  }
+
+  @Test
+  void theDoctorAdvisesTheDirectPortOnceAClientHasGotOneMaster() {
+    try (RawClient client = cluster.node(0).connect()) {
+      assertThat(call(client, "CONFIG GET direct-port").children())
+          .endsWith(Reply.bulk("" + directPorts.getFirst()));
+      expectOk(client, "CLIENT SETINFO LIB-NAME jedis");
+      assertThat(call(client, "CLUSTER SLOTS").children()).hasSize(1);
+    }
+    assertThat(
+            RondoProcess.command(LIMIT, "doctor", "--port", "" + cluster.node(1).port()).output())
+        .contains("Give these clients the direct port");
   }
 
   /** With one address, rueidis falls back to a plain client if the error mentions a cluster. */
@@ -143,7 +157,7 @@ class OneSetupTest {
   void rueidisStaysAPlainClientOnTheClientPortAndCaches() {
     try (RawClient client = rueidis(cluster.node(0).port());
         RawClient other = goRedis(cluster.node(1).port())) {
-      assertThat(call(client, "CLUSTER SHARDS")).isEqualTo(NO_CLUSTER);
+      assertThat(call(client, "CLUSTER SHARDS")).isEqualTo(noCluster());
       expectOk(other, "select 2", "mset a 1 b 2");
       expectOk(client, "SELECT 2");
       assertThat(call(client, "MGET a b").children())

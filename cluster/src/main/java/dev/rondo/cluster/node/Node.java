@@ -184,6 +184,13 @@ public final class Node {
     core.membership.setSentinelPort(port);
   }
 
+  /** Sets this node's {@link Member#directPort}. */
+  public void offerDirectPort(int port) {
+    if (members().self().directPort() != port) {
+      core.membership.setDirectPort(port);
+    }
+  }
+
   /**
    * Passes this node's slots to other replicas and finishes the requests of other nodes, so that
    * {@link #stop} fails none of them; see {@link PlannedStop}.

@@ -10,6 +10,12 @@ public enum Feature {
   /** Nodes run the administrative commands of each other's clients, such as CLIENT KILL. */
   ADMIN_ON_ALL_NODES(13),
 
+  /**
+   * Nodes gossip a direct port that nobody has configured. The previous release would send the
+   * cluster clients of its client port there, although a firewall may block it.
+   */
+  DERIVED_DIRECT_PORT(13),
+
   /** Nodes follow a peer into a cluster without precedence, so an operator may choose either. */
   MERGE_BY_COMMAND(13);
 

@@ -2,6 +2,7 @@ package dev.rondo.compat.apps;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
 import java.io.IOException;
 import java.net.CookieManager;
@@ -69,12 +70,12 @@ class ConnectRedisTest extends AppTestCase {
   }
 
   /**
-   * Without the loss of a node: this client looks for the nodes again when one answers MOVED, which
-   * no node of Rondo does, and waits for a node that is gone until it is back.
+   * Without the loss of a node: this client looks for the nodes again only when one answers MOVED,
+   * and waits for a node that is gone until it is back.
    */
   @Test
   void onThreeNodesAsACluster() throws Exception {
-    List<Integer> ports = cluster().nodes().stream().map(RondoProcess::port).toList();
+    List<Integer> ports = cluster().nodes().stream().map(RondoCluster::directPort).toList();
     try (ExpressApplication shop = ExpressApplication.start(home, "cluster", ports)) {
       sessionsLive(shop);
     }

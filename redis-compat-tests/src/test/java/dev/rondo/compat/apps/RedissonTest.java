@@ -54,7 +54,7 @@ class RedissonTest extends AppTestCase {
         .useClusterServers()
         .addNodeAddress(
             cluster.nodes().stream()
-                .map(node -> "redis://127.0.0.1:" + node.port())
+                .map(node -> "redis://127.0.0.1:" + RondoCluster.directPort(node))
                 .toArray(String[]::new))
         .setScanInterval(500)
         .setMasterConnectionMinimumIdleSize(2)

@@ -3,7 +3,7 @@ package dev.rondo.compat.apps;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.compat.support.Program;
-import dev.rondo.compat.support.RawClient;
+import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,16 +29,10 @@ class SocketIoTest extends AppTestCase {
   private String servers(String kind) {
     List<String> line = new ArrayList<>(List.of("node", home.resolve("servers.js").toString()));
     line.add(kind);
-    cluster().nodes().forEach(node -> line.add(Integer.toString(node.port())));
-    return Program.run(LIMIT, "", line).output().strip();
-  }
-
-  private void counts(String whose) {
     for (RondoProcess node : cluster().nodes()) {
-      try (RawClient client = node.connect()) {
-        assertThat(client.call("CONFIG", "SET", "pubsub-counts", whose).string()).isEqualTo("OK");
-      }
+      line.add("" + (kind.equals("cluster") ? RondoCluster.directPort(node) : node.port()));
     }
+    return Program.run(LIMIT, "", line).output().strip();
   }
 
   @Test
@@ -49,11 +43,6 @@ class SocketIoTest extends AppTestCase {
   /** This client asks every node how many servers there are, and adds up. */
   @Test
   void eachServerIsAClientOfTheCluster() {
-    counts("node");
-    try {
-      assertThat(servers("cluster")).isEqualTo(ALL_KNOW_ALL);
-    } finally {
-      counts("cluster");
-    }
+    assertThat(servers("cluster")).isEqualTo(ALL_KNOW_ALL);
   }
 }

@@ -6,6 +6,7 @@ import dev.rondo.compat.support.Program;
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.Reply;
+import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.ServerKind;
 import dev.rondo.compat.support.SharedServers;
 import dev.rondo.compat.support.SharesServers;
@@ -95,11 +96,9 @@ class RedisCliScriptTest {
     Set<Long> slots = new TreeSet<>();
     script.keys().forEach(key -> slots.add(client.call("CLUSTER", "KEYSLOT", key).integer()));
     Set<Long> masters = new TreeSet<>();
-    for (Reply range : client.call("CLUSTER", "SLOTS").children()) {
-      long first = range.children().get(0).integer();
-      long last = range.children().get(1).integer();
-      if (slots.stream().anyMatch(slot -> first <= slot && slot <= last)) {
-        masters.add(range.children().get(2).children().get(1).integer());
+    for (RondoCluster.Master master : RondoCluster.masters(client)) {
+      if (slots.stream().anyMatch(master::has)) {
+        masters.add(master.port());
       }
     }
     return masters;

@@ -24,7 +24,7 @@ class NewNodeTest {
     ExpressApplication.requireNode();
     ExpressApplication.install();
     try (RondoCluster cluster = RondoCluster.start(3, "--handoff-address", "node")) {
-      String seed = "127.0.0.1:" + cluster.node(0).port();
+      String seed = "127.0.0.1:" + RondoCluster.directPort(cluster.node(0));
       List<Application> applications =
           List.of(
               Application.of("jedis", "j", () -> Libraries.jedisOfCluster("jedis", seed)),

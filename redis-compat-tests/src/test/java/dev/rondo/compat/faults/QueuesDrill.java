@@ -177,10 +177,9 @@ final class QueuesDrill implements AutoCloseable {
     try (RawClient client = RawClient.connect(address(witness), LIMIT)) {
       long slot = client.call("CLUSTER", "KEYSLOT", key).integer();
       String host =
-          client.call("CLUSTER", "SLOTS").children().stream()
-              .map(Reply::children)
-              .filter(range -> range.get(0).integer() <= slot && slot <= range.get(1).integer())
-              .map(range -> range.get(2).children().get(0).string())
+          RondoCluster.masters(client).stream()
+              .filter(master -> master.has(slot))
+              .map(RondoCluster.Master::host)
               .findFirst()
               .orElseThrow();
       return IntStream.range(0, NODES)

@@ -138,8 +138,8 @@ public abstract class AgainstEachServer {
 
   /** The ports of the nodes that coordinate some slots. */
   private static Set<Long> masters(RawClient client) {
-    return client.call("CLUSTER", "SLOTS").children().stream()
-        .map(range -> range.children().get(2).children().get(1).integer())
+    return RondoCluster.masters(client).stream()
+        .map(RondoCluster.Master::port)
         .collect(Collectors.toSet());
   }
 

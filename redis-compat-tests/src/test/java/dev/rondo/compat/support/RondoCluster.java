@@ -9,11 +9,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
-import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -27,6 +25,7 @@ public final class RondoCluster implements AutoCloseable {
   public static final String PATIENCE_MILLIS = "20000";
 
   private static final int BUS_OFFSET = 10_000;
+  private static final int DIRECT_OFFSET = 20_000;
   private static final Duration READY_LIMIT = Duration.ofSeconds(90);
 
   private final List<RondoProcess> nodes = new ArrayList<>();
@@ -34,13 +33,16 @@ public final class RondoCluster implements AutoCloseable {
   private final List<String> options;
   private final String password;
 
-  private static final int PORTS = 10_000;
+  private static final int PORTS = 2_600;
 
-  /** With their bus ports they stay below those that the system gives to outgoing connections. */
-  private static final int FIRST_PORT = 11_000;
+  /**
+   * With their direct ports they stay below those that the system gives to outgoing connections.
+   */
+  private static final int FIRST_PORT = 10_100;
 
-  /** A port is given out once, because its node may be yet to start, or about to restart. */
-  private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
+  /** Ports are given out in turn, because a node may be yet to start, or about to restart. */
+  private static final AtomicInteger NEXT =
+      new AtomicInteger(new SplittableRandom().nextInt(PORTS));
 
   private RondoCluster(String seeds, List<String> options) {
     this.seeds = seeds;
@@ -112,31 +114,50 @@ public final class RondoCluster implements AutoCloseable {
     return node;
   }
 
-  /** Ports that are free, and whose bus ports are. */
+  /** Ports that are free, as are their bus ports and direct ports. */
   public static List<Integer> freePorts(int count) {
-    RandomGenerator random = new SplittableRandom();
-    List<Integer> ports = new ArrayList<>();
-    while (ports.size() < count) {
-      int port = random.nextInt(FIRST_PORT, FIRST_PORT + PORTS);
-      if (reserve(port)) {
-        ports.add(port);
-      }
-    }
-    return ports;
+    return IntStream.range(0, count).mapToObj(_ -> freePortRange(1)).toList();
   }
 
   /** The first of {@code count} consecutive ports that are free, as in {@link #freePorts}. */
   public static int freePortRange(int count) {
-    while (true) {
-      int first = freePorts(1).getFirst();
-      if (IntStream.range(first + 1, first + count).allMatch(RondoCluster::reserve)) {
+    for (int tried = 0; tried < PORTS; tried += count) {
+      int first = FIRST_PORT + NEXT.getAndAdd(count) % PORTS;
+      if (first + count <= FIRST_PORT + PORTS
+          && IntStream.range(first, first + count)
+              .flatMap(port -> IntStream.of(port, port + BUS_OFFSET, port + DIRECT_OFFSET))
+              .allMatch(RondoCluster::isFree)) {
         return first;
       }
     }
+    throw new IllegalStateException("no free ports");
   }
 
-  private static boolean reserve(int port) {
-    return GIVEN.add(port) && isFree(port) && isFree(port + BUS_OFFSET);
+  /** The default direct port of a node. */
+  public static int directPort(RedisUnderTest node) {
+    return node.port() + DIRECT_OFFSET;
+  }
+
+  /** The master of each range of slots, as the node of a client sees it. */
+  public static List<Master> masters(RawClient client) {
+    return client.call("CLUSTER", "RANGES").children().stream()
+        .map(range -> {
+          List<Reply> slots = range.children().get(1).children();
+          List<Reply> node = range.children().get(3).children().getFirst().children();
+          return new Master(
+              slots.get(0).integer(),
+              slots.get(1).integer(),
+              node.get(5).string(),
+              node.get(3).integer());
+        })
+        .toList();
+  }
+
+  /** A range of slots, and the client address of the node that coordinates it. */
+  public record Master(long first, long last, String host, long port) {
+    public boolean has(long slot) {
+      return first <= slot && slot <= last;
+    }
   }
 
   private static boolean isFree(int port) {

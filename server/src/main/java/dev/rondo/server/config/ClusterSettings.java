@@ -17,11 +17,19 @@ import dev.rondo.cluster.placement.share.ShareSettings;
 import dev.rondo.cluster.repair.antientropy.RepairSettings;
 import dev.rondo.cluster.request.quorum.RequestSettings;
 import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The settings of a cluster and of this node in it. */
 public final class ClusterSettings {
   /** The difference between the ports for other nodes and for clients, as in Redis Cluster. */
   public static final int BUS_OFFSET = 10_000;
+
+  private static final int DIRECT_OFFSET = 20_000;
+
+  /** The value of {@code direct-port} that derives it from the client port. */
+  private static final int DERIVED = -1;
 
   public static final Setting<Boolean> ENABLED =
       fixed(
@@ -58,10 +66,11 @@ public final class ClusterSettings {
   public static final Setting<Integer> DIRECT_PORT =
       fixed(
           "direct-port",
-          integer(0, 65535),
-          0,
-          "Second client port, which the slot map announces to cluster clients. It redirects them with"
-              + " MOVED, and uses TLS if tls-port is set; 0 for none.");
+          integer(DERIVED, 65535),
+          DERIVED,
+          "Port for cluster clients, which redirects them with MOVED, and uses TLS if tls-port is"
+              + " set; 0 for none. -1 uses the client port plus 20000 in a cluster, or plus 30000 if that"
+              + " is sentinel-port. CONFIG GET returns the port in use.");
 
   public static final Setting<String> ANNOUNCE_IP =
       fixed(
@@ -363,9 +372,9 @@ public final class ClusterSettings {
       fixed(
           "cluster-as-one-server",
           yesNo(),
-          false,
-          "Present the cluster as a standalone server on the client port, for clients that switch"
-              + " to cluster mode automatically. Cluster clients then connect to direct-port.");
+          true,
+          "Present the cluster as a standalone server on the client port. Cluster clients other"
+              + " than Jedis and Lettuce must then connect to direct-port.");
 
   public static final Setting<Boolean> SLOTS_REPLICAS =
       fixed(
@@ -444,6 +453,34 @@ public final class ClusterSettings {
   /** Whether the client port reports that the node is in a cluster. A direct port always does. */
   public static boolean showsCluster(Config config) {
     return isCluster(config) && !config.get(AS_ONE_SERVER);
+  }
+
+  /** The port on which this node listens for cluster clients; 0 for none. */
+  public static int directPort(Config config) {
+    if (!isDirectPortDerived(config)) {
+      return config.get(DIRECT_PORT);
+    }
+    int plain = config.get(NetworkSettings.PORT);
+    int port = (plain == 0 ? config.get(TlsSettings.PORT) : plain) + DIRECT_OFFSET;
+    // 6379 gives 26379, which is the usual port of a Sentinel
+    IntPredicate isTaken =
+        candidate ->
+            Stream.of(
+                    FailoverSettings.SENTINEL_PORT,
+                    TlsSettings.PORT,
+                    BUS_PORT,
+                    MonitoringSettings.ADMIN_PORT)
+                .anyMatch(other -> config.get(other) == candidate);
+    return IntStream.iterate(port, next -> next <= 65535, next -> next + BUS_OFFSET)
+        .filter(isTaken.negate())
+        .filter(_ -> isCluster(config))
+        .findFirst()
+        .orElse(0);
+  }
+
+  /** Whether nobody has chosen the direct port, so that a firewall may still block it. */
+  public static boolean isDirectPortDerived(Config config) {
+    return config.get(DIRECT_PORT) == DERIVED;
   }
 
   private static Setting<Integer> announcing(String name, String listening) {

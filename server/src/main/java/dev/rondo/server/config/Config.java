@@ -204,7 +204,11 @@ public final class Config {
     BiConsumer<String, Setting<?>> take =
         (name, setting) -> {
           if (!setting.isFileOnly() && foundInLowerCase.add(name.toLowerCase(Locale.ROOT))) {
-            found.put(name, now.format(setting));
+            found.put(
+                name,
+                setting.equals(ClusterSettings.DIRECT_PORT)
+                    ? Integer.toString(ClusterSettings.directPort(this))
+                    : now.format(setting));
           }
         };
     for (String pattern : patterns) {

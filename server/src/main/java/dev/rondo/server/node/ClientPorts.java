@@ -116,14 +116,21 @@ final class ClientPorts {
   }
 
   private void openDirectPort(@Nullable Tls encryption) throws BindException {
-    int port = config.get(ClusterSettings.DIRECT_PORT);
+    int port = ClusterSettings.directPort(config);
     if (port == 0) {
       return;
     }
     if (!ClusterSettings.isCluster(config)) {
       throw ConfigException.unusable(ClusterSettings.DIRECT_PORT, "it needs a cluster");
     }
-    var _ = listen(port, encryption, true);
+    try {
+      var _ = listen(port, encryption, true);
+    } catch (BindException e) {
+      BindException named =
+          new BindException(e.getMessage() + "; set direct-port to a free port, or to 0 for none");
+      named.initCause(e);
+      throw named;
+    }
   }
 
   /** To be called ten times a second. */

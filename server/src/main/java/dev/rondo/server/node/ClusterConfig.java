@@ -56,9 +56,14 @@ final class ClusterConfig {
         0,
         false,
         LeaseShare.FULL,
-        ClusterSettings.announced(
-            config, ClusterSettings.ANNOUNCE_DIRECT_PORT, config.get(ClusterSettings.DIRECT_PORT)),
+        directPort(config),
         Affiliation.NONE);
+  }
+
+  /** The direct port as clients reach it; 0 for none. */
+  static int directPort(Config config) {
+    return ClusterSettings.announced(
+        config, ClusterSettings.ANNOUNCE_DIRECT_PORT, ClusterSettings.directPort(config));
   }
 
   static NodeSettings node(Config config, NodeAddresses addresses) {

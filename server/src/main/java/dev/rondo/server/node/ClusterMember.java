@@ -24,6 +24,7 @@ import dev.rondo.cluster.request.forward.Forwarder;
 import dev.rondo.cluster.request.quorum.Availability;
 import dev.rondo.cluster.request.scratch.OpenTransaction;
 import dev.rondo.cluster.time.ClusterClock;
+import dev.rondo.cluster.upgrade.Feature;
 import dev.rondo.server.acl.SharedUsers;
 import dev.rondo.server.acl.Sharing;
 import dev.rondo.server.admin.backup.BackupRing;
@@ -56,6 +57,7 @@ import dev.rondo.server.edge.net.ClusterBus;
 import dev.rondo.server.edge.net.NodeAddresses;
 import dev.rondo.server.edge.sentinel.Candidacy;
 import dev.rondo.server.edge.sentinel.Candidate;
+import dev.rondo.server.edge.sentinel.Masters;
 import dev.rondo.server.edge.sentinel.MemberCandidacy;
 import dev.rondo.server.edge.tls.Tls;
 import dev.rondo.server.keyspace.blocking.AwaitedKeys;
@@ -68,6 +70,7 @@ import dev.rondo.server.process.ThreadScheduler;
 import dev.rondo.server.process.Threads;
 import dev.rondo.server.process.WholeFile;
 import dev.rondo.server.routing.ClusterRouting;
+import dev.rondo.server.routing.CutOffLevels;
 import dev.rondo.server.routing.DirectRouting;
 import dev.rondo.server.routing.ForwardService;
 import dev.rondo.server.routing.PeerServices;
@@ -125,6 +128,7 @@ final class ClusterMember implements OtherNodes {
   private final AwaitedKeys awaited;
   private final RemoteTracking remoteTracking;
   private final SlotMoves slotMoves;
+  private final CutOffLevels cutOff;
   private final MemberClusterView clusterView;
   private volatile @Nullable ForwardService forwards;
   private volatile @Nullable PeerMeters peerMeters;
@@ -155,8 +159,7 @@ final class ClusterMember implements OtherNodes {
     this.commands =
         new ClusterRouting(peers, replica, this::needsOneSlot, node.keyspace()::awaitEffects);
     this.forwardedShare = new ForwardedShare(commands::localCommands, commands::forwardedCommands);
-    this.slotMaps =
-        config.get(ClusterSettings.DIRECT_PORT) == 0 ? null : followMasters(state, clients);
+    this.slotMaps = ClusterSettings.directPort(config) == 0 ? null : followMasters(state, clients);
     this.keyspace = new FanOutKeyspace(peers, node.keyspace(), replica, node.flushes()::flush);
     Metadata metadata = base.data().metadata();
     node.beforeJoining(ring -> metadata.yieldToCluster(ring.epoch(), node.ring() != null));
@@ -179,6 +182,7 @@ final class ClusterMember implements OtherNodes {
         new RemoteTracking(
             peers, config.get(ClusterSettings.REPLICAS), tracked, tracked::forgetAll);
     this.slotMoves = new SlotMoves(clients.sessions(), this::report);
+    this.cutOff = new CutOffLevels(state, () -> service().reads());
     this.clusterView =
         new MemberClusterView(
             node,
@@ -317,6 +321,9 @@ final class ClusterMember implements OtherNodes {
     return new ClusterControl(
         this::report,
         () -> service().reads(),
+        cutOff::contains,
+        host -> masters(false).masterFor(host).id(),
+        clusterView::noteOneMaster,
         new NodeRingChanges(node, doctor),
         new RepairControl(node.repair()::status, node.repair()::begin),
         base.replica().keyspace());
@@ -456,6 +463,7 @@ final class ClusterMember implements OtherNodes {
             config.get(StorageSettings.DATABASES),
             new NetworkConfig(config).requestLimits());
 
+    offerDirectPort();
     bus.start(node.inbox());
     node.start();
     MemberStart steps = new MemberStart(scheduler);
@@ -490,11 +498,19 @@ final class ClusterMember implements OtherNodes {
 
   @Override
   public @Nullable NodeAddress successorFor(String clientHost, boolean isEncrypted) {
-    Candidate next =
-        new MemberCandidacy(node, () -> service().writes(), config, isEncrypted)
-            .masters()
-            .masterFor(clientHost);
+    Candidate next = masters(isEncrypted).masterFor(clientHost);
     return next.id().equals(node.state().self()) ? null : new NodeAddress(next.host(), next.port());
+  }
+
+  private Masters masters(boolean isEncrypted) {
+    return new MemberCandidacy(node, () -> service().writes(), config, isEncrypted).masters();
+  }
+
+  private void offerDirectPort() {
+    if (ClusterSettings.isDirectPortDerived(config)) {
+      boolean isUpgrading = node.ring() != null && !node.state().has(Feature.DERIVED_DIRECT_PORT);
+      node.offerDirectPort(isUpgrading ? 0 : ClusterConfig.directPort(config));
+    }
   }
 
   @Override
@@ -518,6 +534,8 @@ final class ClusterMember implements OtherNodes {
     settings.tick();
     confirmUsers();
     clusterView.tick();
+    cutOff.tick();
+    offerDirectPort();
     Optional.ofNullable(peerMeters).ifPresent(PeerMeters::tick);
     remoteTracking.tick();
     commands.tick();

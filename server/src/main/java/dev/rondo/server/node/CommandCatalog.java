@@ -28,6 +28,7 @@ import dev.rondo.server.command.Background;
 import dev.rondo.server.command.access.UsersConfig;
 import dev.rondo.server.command.bitmaps.BitmapCommands;
 import dev.rondo.server.command.cluster.ClusterCommands;
+import dev.rondo.server.command.cluster.Discovery;
 import dev.rondo.server.command.cluster.RebalanceCommands;
 import dev.rondo.server.command.cluster.SlotsView;
 import dev.rondo.server.command.connection.ClientEvents;
@@ -87,6 +88,7 @@ final class CommandCatalog {
   private final Supplier<NodeStats> stats;
   private final NodeDoctor doctor;
   private final Runnable shutdown;
+  private final ClusterCommands cluster;
 
   /**
    * @param stats returns the node's current statistics
@@ -102,6 +104,9 @@ final class CommandCatalog {
     this.stats = stats;
     this.doctor = doctor;
     this.shutdown = shutdown;
+    this.cluster =
+        new ClusterCommands(
+            others.control(doctor), slotsView(), discovery(), new Background(base.background()));
   }
 
   CommandTable table() {
@@ -166,12 +171,12 @@ final class CommandCatalog {
                 clients.pause(),
                 clients.blocked()::unblock,
                 clock)
-            .rows(ownClientCommands()),
+            .rows(cluster::requireService, ownClientCommands()),
         new PubSubCommands(
                 clients.subscriptions(),
                 others.broadcast(),
                 () -> config.get(ClusterSettings.PUBSUB_COUNTS) == PubSubCounts.CLUSTER,
-                config.get(ClusterSettings.DIRECT_PORT) != 0
+                ClusterSettings.directPort(config) != 0
                     && config.get(ClusterSettings.SLOTS_REPLICAS))
             .rows(),
         new TransactionCommands().rows(),
@@ -209,6 +214,16 @@ final class CommandCatalog {
         others::needsOneSlot);
   }
 
+  /** With replicas in CLUSTER NODES, Lettuce asks both ports, and must get one map from them. */
+  private Discovery discovery() {
+    return new Discovery(
+        ClusterSettings.showsCluster(config),
+        ClusterSettings.directPort(config) != 0
+            && (!ClusterSettings.isDirectPortDerived(config)
+                || config.get(ClusterSettings.NODES_REPLICAS)),
+        ClusterConfig.directPort(config));
+  }
+
   private SlotsView slotsView() {
     if (!config.get(ClusterSettings.SLOTS_REPLICAS)) {
       return SlotsView.MASTERS;
@@ -231,12 +246,7 @@ final class CommandCatalog {
     return Stream.of(
         new AclCommands(users.users(), others.users(), users.file(), users.log(), background, clock)
             .rows(),
-        new ClusterCommands(
-                others.control(doctor),
-                slotsView(),
-                ClusterSettings.showsCluster(config),
-                background)
-            .rows(),
+        cluster.rows(),
         new BackupCommands(parts.snapshots().backups()).rows(),
         new CommandCommands().rows(),
         new CompressionCommands(store.compression()).rows(),

@@ -221,10 +221,10 @@ abstract class LibraryBenchmark extends Benchmark {
       int first = 0;
       if (side.entries().size() > 1) {
         long slot = side.call("CLUSTER", "KEYSLOT", prefix).number();
-        for (RedisValue range : side.call("CLUSTER", "SLOTS").items()) {
-          List<RedisValue> fields = range.items();
-          if (fields.get(0).number() <= slot && slot <= fields.get(1).number()) {
-            first = fields.get(2).items().get(1).number() == side.port() ? 1 : 0;
+        for (RedisValue range : side.call("CLUSTER", "RANGES").items()) {
+          List<RedisValue> ends = range.items().get(1).items();
+          if (ends.get(0).number() <= slot && slot <= ends.get(1).number()) {
+            first = Testbed.masterPort(range) == side.port() ? 1 : 0;
           }
         }
       }

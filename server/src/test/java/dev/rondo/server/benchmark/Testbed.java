@@ -3,6 +3,7 @@ package dev.rondo.server.benchmark;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.rondo.server.load.Load;
+import dev.rondo.server.redis.reply.RedisValue;
 import dev.rondo.server.redis.reply.ServerAddress;
 import dev.rondo.server.tools.bench.FreePorts;
 import java.io.IOException;
@@ -154,9 +155,13 @@ final class Testbed implements AutoCloseable {
         .equals("no")) {
       return cluster;
     }
-    long port =
-        cluster.call("CLUSTER", "SLOTS").items().get(0).items().get(2).items().get(1).number();
+    long port = masterPort(cluster.call("CLUSTER", "RANGES").items().getFirst());
     return cluster.through("Rondo", Servers.addresses((int) port, 1));
+  }
+
+  /** The client port of the coordinator of a range in CLUSTER RANGES. */
+  static long masterPort(RedisValue range) throws IOException {
+    return range.items().get(3).items().getFirst().items().get(3).number();
   }
 
   /** As {@link #rondo(int)}, from the jars of another build. */

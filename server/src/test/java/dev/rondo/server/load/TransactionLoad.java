@@ -174,15 +174,16 @@ final class TransactionLoad {
 
   /** Returns a key that a server coordinates, other than {@code taken}. */
   private String keyAt(Connection any, int server, String taken) throws IOException {
-    List<?> ranges = (List<?>) any.call("CLUSTER", "SLOTS");
+    List<?> ranges = (List<?>) any.call("CLUSTER", "RANGES");
     for (int i = 0; i < 1000; i++) {
       long slot = (Long) any.call("CLUSTER", "KEYSLOT", "key:" + i);
       for (Object each : ranges) {
-        List<?> range = (List<?>) each;
+        List<?> range = (List<?>) ((List<?>) each).get(1);
+        List<?> master = (List<?>) ((List<?>) ((List<?>) each).get(3)).getFirst();
         if (!taken.equals("key:" + i)
             && slot >= (Long) range.get(0)
             && slot <= (Long) range.get(1)
-            && (Long) ((List<?>) range.get(2)).get(1) == port(server)) {
+            && (Long) master.get(3) == port(server)) {
           return "key:" + i;
         }
       }

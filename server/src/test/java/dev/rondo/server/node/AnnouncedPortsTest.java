@@ -11,6 +11,7 @@ import dev.rondo.server.redis.reply.ServerAddress;
 import dev.rondo.server.tools.client.RedisConnection;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +28,8 @@ class AnnouncedPortsTest {
     try (LocalNode node = new LocalNode(directory)) {
       node.start(
           "--cluster-enabled", "yes",
+          "--cluster-as-one-server", "no",
+          "--direct-port", "0",
           "--cluster-announce-port", "" + port,
           "--cluster-announce-bus-port", "" + busPort);
 
@@ -50,6 +53,7 @@ class AnnouncedPortsTest {
     try (LocalNode node = new LocalNode(directory)) {
       node.start(
           "--cluster-enabled", "yes",
+          "--cluster-as-one-server", "no",
           "--requirepass", "pw",
           "--direct-port", "" + direct,
           "--cluster-announce-direct-port", "" + mapped,
@@ -87,6 +91,15 @@ class AnnouncedPortsTest {
   }
 
   @Test
+  void aTakenDirectPortIsNamed(@TempDir Path directory) throws IOException {
+    try (LocalNode node = new LocalNode(directory);
+        var _ = new ServerSocket(node.port + 20_000, 1, InetAddress.getLoopbackAddress())) {
+      assertThatThrownBy(() -> node.start("--cluster-enabled", "yes"))
+          .hasMessageContainingAll("" + (node.port + 20_000), "set direct-port");
+    }
+  }
+
+  @Test
   void aHandoffToAnotherPortIsWarnedOf() {
     assertThat(warns("", 7001)).isFalse();
     assertThat(warns("balancer:6379", 7001)).isFalse();
@@ -110,7 +123,8 @@ class AnnouncedPortsTest {
           "localhost",
           "--cluster-preferred-endpoint-type",
           "hostname");
-      assertThat(node.send("CLUSTER NODES")).contains(" localhost:" + node.port + "@");
+      assertThat(node.send("CLIENT SETINFO LIB-NAME jedis", "CLUSTER NODES"))
+          .contains(" localhost:" + node.port + "@");
       assertThat(node.send("CLUSTER MEMBERS")).as("the bus").contains("127.0.0.1");
     }
   }

@@ -65,11 +65,12 @@ public final class LocalNode implements AutoCloseable {
         .forEach(CompletableFuture::join);
   }
 
-  /** A port that is free, and whose bus port is. */
+  /** A port that is free, and whose bus port and direct port are. */
   public static int freePort() {
     return ThreadLocalRandom.current()
         .ints(PORTS, FIRST_PORT, FIRST_PORT + PORTS)
-        .filter(port -> TAKEN.add(port) && isFree(port) && isFree(port + BUS_OFFSET))
+        .filter(TAKEN::add)
+        .filter(port -> isFree(port) && isFree(port + BUS_OFFSET) && isFree(port + 2 * BUS_OFFSET))
         .findFirst()
         .orElseThrow();
   }

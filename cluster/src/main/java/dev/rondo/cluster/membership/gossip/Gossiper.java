@@ -251,6 +251,10 @@ final class Gossiper {
     return become(table.self().member().withSentinelPort(port), nowNanos);
   }
 
+  List<Outgoing> setDirectPort(int port, long nowNanos) {
+    return become(table.self().member().withDirectPort(port), nowNanos);
+  }
+
   List<Outgoing> setFull(boolean isFull, long nowNanos) {
     return become(table.self().member().withFull(isFull), nowNanos);
   }

@@ -120,7 +120,7 @@ public record Member(
   }
 
   Member at(long newIncarnation, long newHeartbeat) {
-    return with(newIncarnation, newHeartbeat, state, clientAddress, sentinelPort);
+    return with(newIncarnation, newHeartbeat, state, clientAddress, sentinelPort, directPort);
   }
 
   /** The same member in another data centre. */
@@ -147,19 +147,24 @@ public record Member(
 
   /** The same member in another state. */
   public Member withState(MemberState newState) {
-    return with(incarnation, heartbeat, newState, clientAddress, sentinelPort);
+    return with(incarnation, heartbeat, newState, clientAddress, sentinelPort, directPort);
   }
 
   /** The same member, which offers this Sentinel port. */
   public Member withSentinelPort(int port) {
-    return with(incarnation, heartbeat, state, clientAddress, port);
+    return with(incarnation, heartbeat, state, clientAddress, port, directPort);
+  }
+
+  /** The same member, which announces this direct port. */
+  public Member withDirectPort(int port) {
+    return with(incarnation, heartbeat, state, clientAddress, sentinelPort, port);
   }
 
   /** The same member as clients see it that use TLS. */
   public Member forEncryptedClients() {
     NodeAddress address =
         tlsPort == 0 ? clientAddress : new NodeAddress(clientAddress.host(), tlsPort);
-    return with(incarnation, heartbeat, state, address, sentinelPort);
+    return with(incarnation, heartbeat, state, address, sentinelPort, directPort);
   }
 
   /** The same member as a slot map shows it: with its direct port, if the client can use that. */
@@ -168,7 +173,7 @@ public record Member(
       return isEncrypted ? forEncryptedClients() : this;
     }
     NodeAddress address = new NodeAddress(clientAddress.host(), directPort);
-    return with(incarnation, heartbeat, state, address, sentinelPort);
+    return with(incarnation, heartbeat, state, address, sentinelPort, directPort);
   }
 
   /** The same member, which is full or not. */
@@ -214,7 +219,8 @@ public record Member(
       long newHeartbeat,
       MemberState newState,
       NodeAddress newClientAddress,
-      int newSentinelPort) {
+      int newSentinelPort,
+      int newDirectPort) {
     return new Member(
         id,
         newIncarnation,
@@ -231,7 +237,7 @@ public record Member(
         newSentinelPort,
         isFull,
         share,
-        directPort,
+        newDirectPort,
         affiliation);
   }
 }

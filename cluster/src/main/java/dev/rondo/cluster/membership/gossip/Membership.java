@@ -173,6 +173,11 @@ public final class Membership {
     act(() -> gossiper.setSentinelPort(port, nanoClock.getAsLong()));
   }
 
+  /** Changes this node's {@link Member#directPort}, and notifies some other members at once. */
+  public void setDirectPort(int port) {
+    act(() -> gossiper.setDirectPort(port, nanoClock.getAsLong()));
+  }
+
   /** Changes this node's {@link Member#isFull}, and notifies some other members at once. */
   public void setFull(boolean isFull) {
     act(() -> gossiper.setFull(isFull, nanoClock.getAsLong()));

@@ -104,9 +104,9 @@ final class Cluster implements AutoCloseable {
     }
   }
 
-  /** A free port below those that the system gives to clients; the next ones are free as well. */
+  /** The first of some free ports, whose direct ports are below those of outgoing connections. */
   private static int freePort() {
-    for (int port = 21_000; port < 31_000; port += 10) {
+    for (int port = 11_000; port < 12_700; port += 10) {
       if (IntStream.range(port, port + 2 * NODES).allMatch(Cluster::isFree)) {
         return port;
       }

@@ -50,6 +50,7 @@ final class ClusterChecks {
     checks.versions();
     checks.databases();
     checks.forwarding();
+    checks.directPort();
   }
 
   private void change(Layout.Change change) {
@@ -254,9 +255,20 @@ final class ClusterChecks {
       findings.accept(
           Check.DATABASES_HIDDEN.found(
               "There are keys outside database 0, but clients that detect a cluster use only database 0.",
-              "Set direct-port on all nodes, and give that port to cluster clients. Then set cluster-as-one-server yes.",
+              "Give the direct port to cluster clients. Then set cluster-as-one-server yes.",
               ""));
     }
+  }
+
+  private void directPort() {
+    nodesWhere(facts -> facts.leases() != null && facts.leases().hasShownOneMaster() != null)
+        .ifPresent(nodes ->
+            findings.accept(
+                Check.DIRECT_PORT_UNUSED.found(
+                    "Cluster clients connect to the client port of %s, and so send all their commands to one node."
+                        .formatted(nodes),
+                    "Give these clients the direct port, which CONFIG GET direct-port shows.",
+                    "")));
   }
 
   private void forwarding() {
@@ -271,7 +283,7 @@ final class ClusterChecks {
           Check.COMMANDS_FORWARDED.found(
               "In the last minute, %d%% of the commands were forwarded to another node."
                   .formatted(all.percent()),
-              "Forwarding costs CPU time and latency. To avoid it, set direct-port on all nodes and use cluster clients.",
+              "Forwarding costs CPU time and latency. To avoid it, use cluster clients on the direct port.",
               ""));
     }
   }

@@ -150,6 +150,8 @@ public record Facts(
    * @param roundTripMicros to each other live node, by its id
    * @param forwarding null if its clients have sent no commands on keys in the last minute
    * @param regions null unless the cluster has several, with leases of their own
+   * @param hasShownOneMaster null unless a cluster client has got a slot map with one master in the
+   *     last hour
    */
   public record Leases(
       long held,
@@ -159,7 +161,8 @@ public record Facts(
       Delay.Cause cause,
       Map<String, Long> roundTripMicros,
       @Nullable Forwarding forwarding,
-      @Nullable Regions regions) {}
+      @Nullable Regions regions,
+      @Nullable Boolean hasShownOneMaster) {}
 
   /**
    * The node's view of the other regions.

@@ -64,6 +64,7 @@ public final class MemberClusterView implements ClusterView {
   private final long startedNanos;
   private Progress progress = new Progress(0, 0, 0);
   private volatile long progressNanos;
+  private volatile @Nullable Long oneMasterNanos;
 
   public MemberClusterView(
       Node node,
@@ -225,7 +226,18 @@ public final class MemberClusterView implements ClusterView {
         delay.cause(),
         roundTrips,
         forwarding(),
-        node.regions().exist() ? regions() : null);
+        node.regions().exist() ? regions() : null,
+        hasShownOneMaster() ? true : null);
+  }
+
+  /** Notes that a cluster client has got a slot map with one master. */
+  public void noteOneMaster() {
+    oneMasterNanos = nanoClock.getAsLong();
+  }
+
+  private boolean hasShownOneMaster() {
+    Long last = oneMasterNanos;
+    return last != null && nanoClock.getAsLong() - last < TimeUnit.HOURS.toNanos(1);
   }
 
   private Facts.Regions regions() {

@@ -19,6 +19,7 @@ import dev.rondo.server.command.cluster.ClusterReport.KnownNode;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.HelpReply;
+import dev.rondo.server.session.Session;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -81,23 +82,21 @@ public final class ClusterCommands {
 
   private final @Nullable ClusterControl cluster;
   private final SlotsView view;
-  private final boolean showsCluster;
+  private final Discovery discovery;
   private final Background background;
   private final SlotsReply slots;
 
   /**
    * @param cluster null on a single node
    * @param background runs long work
-   * @param showsCluster whether the client port answers CLUSTER SLOTS, SHARDS and NODES, by which
-   *     clients detect a cluster; the direct port always does
    */
   public ClusterCommands(
       @Nullable ClusterControl cluster,
       SlotsView view,
-      boolean showsCluster,
+      Discovery discovery,
       Background background) {
     this.view = view;
-    this.showsCluster = showsCluster;
+    this.discovery = discovery;
     this.slots = new SlotsReply(view.listsReplicas());
     this.cluster = cluster;
     this.background = background;
@@ -145,11 +144,7 @@ public final class ClusterCommands {
           .complexity("O(N) with N keys shown")
           .tips("nondeterministic_output"),
       of("help", 2, HELP, "Explains the subcommands.").flags(LOADING, STALE).since("5.0.0"),
-      varying(
-          "info",
-          2,
-          call -> replyText(call, InfoText.of(now(), cluster().servesKeys().getAsBoolean())),
-          "Returns the state of the cluster."),
+      varying("info", 2, this::info, "Returns the state of the cluster."),
       of("keyslot", 3, SlotKeys::slotOf, "Returns the slot of a key.")
           .flags(STALE)
           .complexity("O(N) with N bytes in the key"),
@@ -263,16 +258,25 @@ public final class ClusterCommands {
 
   private Handler ifShown(Handler handler) {
     return call -> {
-      if (!showsCluster && !call.session().connection().isDirect()) {
-        refuse(call);
-      } else {
-        handler.handle(call);
-      }
+      discovery.checkMap(call.session());
+      requireService(call);
+      handler.handle(call);
     };
   }
 
+  /**
+   * Fails on a node that is cut off at the connection's level. Clients leave a node only if its
+   * PING fails, and would believe its slot map, in which it has all slots. Transactions and scripts
+   * are exempt, because they may run on another node.
+   */
+  public void requireService(Invocation call) {
+    if (cluster != null && call.mayWait() && cluster.isCutOff().test(call.consistency().read())) {
+      throw new CommandException("CLUSTERDOWN this node reaches too few replicas of most slots");
+    }
+  }
+
   private static void refuse(Invocation call) {
-    throw new CommandException("ERR This instance has cluster support disabled");
+    throw new CommandException(Discovery.NO_CLUSTER);
   }
 
   /** Unsupported, because nodes discover each other by gossip and assign slots automatically. */
@@ -301,9 +305,26 @@ public final class ClusterCommands {
     return call.session().connection().isEncrypted() ? now().forEncryptedClients() : now();
   }
 
-  /** The cluster with its direct ports. Rondo's own subcommands give tools the other ports. */
+  /** The cluster as a client sees it. Rondo's own subcommands give tools the real one. */
   private SlotMap slotMap(Invocation call) {
-    return new SlotMap(now(), call.session().connection().isEncrypted());
+    Session session = call.session();
+    ClusterReport report = now();
+    SlotMap map = new SlotMap(report, session.connection().isEncrypted());
+    if (discovery.hasOneMaster(session)) {
+      if (report.present().size() > 1 && Discovery.isJedisOrLettuce(session)) {
+        cluster().onOneMaster().run();
+      }
+    } else if (!Discovery.asksEachRange(session) || map.hasOneRangePerMaster()) {
+      return map;
+    }
+    String address = session.connection().remoteAddress();
+    return map.withOneMaster(
+        cluster().masterFor().apply(address.substring(0, Math.max(0, address.lastIndexOf(':')))));
+  }
+
+  private void info(Invocation call) {
+    discovery.checkInfo(call.session());
+    replyText(call, InfoText.of(now(), cluster().servesKeys().getAsBoolean()));
   }
 
   private static void replyText(Invocation call, String text) {

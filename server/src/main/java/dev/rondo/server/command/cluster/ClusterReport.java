@@ -10,6 +10,7 @@ import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.placement.ring.Ring;
 import dev.rondo.cluster.placement.ring.Ring.SlotRange;
 import dev.rondo.cluster.placement.ring.RingNode;
+import dev.rondo.storage.key.Slots;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,6 +108,26 @@ public record ClusterReport(
   /** The same cluster with the ports of the slot map. */
   ClusterReport forClusterClients(boolean isEncrypted) {
     return withMembers(member -> member.forClusterClients(isEncrypted));
+  }
+
+  /** This node's data centre without direct ports, as if a node led its only range of slots. */
+  ClusterReport asOneRange(NodeId first) {
+    List<KnownNode> near =
+        withMembers(member -> member.withDirectPort(0)).present().stream()
+            .filter(node -> node.dataCentre().equals(dataCentre()))
+            .toList();
+    List<NodeId> ids =
+        Stream.concat(Stream.of(first), near.stream().map(KnownNode::id)).distinct().toList();
+    return new ClusterReport(
+        self,
+        near,
+        epoch,
+        ranges.isEmpty() ? ranges : List.of(new SlotRange(0, Slots.COUNT - 1, ids)),
+        dataCentres,
+        messagesSent,
+        messagesReceived,
+        leases,
+        keepsTogether);
   }
 
   private ClusterReport withMembers(UnaryOperator<Member> change) {

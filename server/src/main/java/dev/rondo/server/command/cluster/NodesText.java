@@ -27,7 +27,8 @@ final class NodesText {
   }
 
   /**
-   * A line for each node: a master with the slots that it coordinates.
+   * A line for each node: a master with the slots that it coordinates, or a replica of the only
+   * master.
    *
    * @param listsReplicas whether a node's client port follows as the replica of its own direct
    *     port; a line can name only one master
@@ -39,6 +40,11 @@ final class NodesText {
     }
     StringBuilder text = new StringBuilder();
     for (KnownNode node : report.present()) {
+      // clients add up the replies of all masters, also of those without slots
+      if (map.hasOneMaster() && !slots.isEmpty() && !slots.containsKey(idOf(node))) {
+        text.append(line(map.master(node), "slave", idOf(served.getFirst().master()))).append('\n');
+        continue;
+      }
       text.append(line(map.master(node), "master", "-"));
       for (int[] run : slots.getOrDefault(idOf(node), List.of())) {
         text.append(' ').append(run[0] == run[1] ? "" + run[0] : run[0] + "-" + run[1]);

@@ -1,5 +1,6 @@
 package dev.rondo.server.command.cluster;
 
+import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.server.command.cluster.ClusterReport.KnownNode;
 import java.util.List;
@@ -24,14 +25,38 @@ final class SlotMap {
   private final ClusterReport report;
   private final boolean isEncrypted;
   private final boolean hasDirectPorts;
+  private final boolean hasOneMaster;
 
   /**
    * @param isEncrypted whether the client uses TLS
    */
   SlotMap(ClusterReport report, boolean isEncrypted) {
+    this(report, isEncrypted, false);
+  }
+
+  private SlotMap(ClusterReport report, boolean isEncrypted, boolean hasOneMaster) {
+    this.hasOneMaster = hasOneMaster;
     this.report = isEncrypted ? report.forEncryptedClients() : report;
     this.isEncrypted = isEncrypted;
     this.hasDirectPorts = this.report.present().stream().anyMatch(this::hasDirectPort);
+  }
+
+  /**
+   * A map of client ports in which one node is the master of all slots. The other nodes of the data
+   * centre are its replicas, so that a client knows whom to ask when the master fails.
+   */
+  SlotMap withOneMaster(NodeId master) {
+    return new SlotMap(report.asOneRange(master), isEncrypted, true);
+  }
+
+  /** Whether the map was made by {@link #withOneMaster}. */
+  boolean hasOneMaster() {
+    return hasOneMaster;
+  }
+
+  boolean hasOneRangePerMaster() {
+    List<ServedRange> ranges = ServedRange.of(report);
+    return ranges.stream().map(ServedRange::master).distinct().count() == ranges.size();
   }
 
   /** The cluster, with the client ports. */

@@ -33,7 +33,9 @@ final class SlotsReply {
 
   /** The reply for a client. */
   Reply of(SlotMap map) {
-    return out -> out.encoded(bytes(map, new Kind(map.isEncrypted(), out.version())));
+    return map.hasOneMaster() // it is short, and differs between clients
+        ? TopologyReplies.slots(map, listsReplicas)
+        : out -> out.encoded(bytes(map, new Kind(map.isEncrypted(), out.version())));
   }
 
   private byte[] bytes(SlotMap map, Kind kind) {

@@ -25,6 +25,7 @@ import dev.rondo.server.session.Subscriptions;
 import dev.rondo.server.session.tracking.TrackedKeys;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The declarations of this package, and the handlers of the short ones. */
@@ -73,6 +74,15 @@ public final class ConnectionCommands {
    * @param moreOfClient further subcommands of CLIENT
    */
   public List<CommandSpec> rows(CommandSpec... moreOfClient) {
+    return rows(_ -> {}, moreOfClient);
+  }
+
+  /**
+   * As above.
+   *
+   * @param requireService throws the error of PING on a node that cannot serve
+   */
+  public List<CommandSpec> rows(Consumer<Invocation> requireService, CommandSpec... moreOfClient) {
     return List.of(
         CommandSpec.named("auth", -2, CONNECTION, login::auth)
             .flags(NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY)
@@ -87,7 +97,7 @@ public final class ConnectionCommands {
             .secrets(HelloCommand::secrets)
             .since("6.0.0")
             .summary("Chooses the protocol's version and describes the server."),
-        CommandSpec.named("ping", -1, CONNECTION, ConnectionCommands::ping)
+        CommandSpec.named("ping", -1, CONNECTION, call -> ping(call, requireService))
             .flags(FAST, FOR_SUBSCRIBERS)
             .tips("request_policy:all_shards", "response_policy:all_succeeded")
             .summary("Shows that the server answers."),
@@ -128,9 +138,12 @@ public final class ConnectionCommands {
     call.reply(out -> out.bulk(message));
   }
 
-  private static void ping(Invocation call) {
+  private static void ping(Invocation call, Consumer<Invocation> requireService) {
     if (call.argumentCount() > 2) {
       throw CommandException.wrongArity("ping");
+    }
+    if (!call.session().subscriptions().any()) {
+      requireService.accept(call);
     }
     if (call.session().isSubscriber()) {
       byte[] message = call.argumentCount() == 1 ? NOTHING : call.argument(1);

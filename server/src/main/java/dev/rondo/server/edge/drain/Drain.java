@@ -51,7 +51,8 @@ public record Drain(
   public void run() {
     boolean clientsCanLearn =
         config.get(FailoverSettings.SENTINEL_PORT) != 0
-            || config.get(ClusterSettings.DIRECT_PORT) != 0
+            || config.get(ClusterSettings.DIRECT_PORT) > 0
+            || sessions.all().stream().anyMatch(session -> session.connection().isDirect())
             || config.get(MonitoringSettings.ADMIN_PORT) != 0
             || !config.get(FailoverSettings.HANDOFF_ADDRESS).isEmpty();
     int limitMillis = config.get(FailoverSettings.SHUTDOWN_DRAIN_TIME);

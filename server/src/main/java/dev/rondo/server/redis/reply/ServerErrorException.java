@@ -76,6 +76,15 @@ public final class ServerErrorException extends IOException {
     return error.equals("ERR max number of clients reached");
   }
 
+  /** Whether the server runs, but reaches too few other nodes. */
+  public boolean isClusterDown() {
+    return isClusterDown(error);
+  }
+
+  public static boolean isClusterDown(String error) {
+    return codeOf(error).equals("CLUSTERDOWN");
+  }
+
   /** Whether the key belongs to another master of a cluster. */
   public boolean isRedirection() {
     return codeOf(error).equals("MOVED") || codeOf(error).equals("ASK");

@@ -2,6 +2,7 @@ package dev.rondo.server.tools.bench;
 
 import dev.rondo.server.redis.reply.RedisValue;
 import dev.rondo.server.redis.reply.ServerAddress;
+import dev.rondo.server.redis.reply.ServerErrorException;
 import dev.rondo.server.tools.client.ConnectionLoop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -175,7 +176,8 @@ final class Client {
     }
 
     private void greeted(RedisValue reply) {
-      if (reply instanceof RedisValue.Failure failure) {
+      if (reply instanceof RedisValue.Failure failure
+          && !ServerErrorException.isClusterDown(failure.message())) {
         closed(failure.message());
       } else {
         isReady = true;

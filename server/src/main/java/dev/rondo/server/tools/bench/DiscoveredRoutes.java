@@ -2,6 +2,7 @@ package dev.rondo.server.tools.bench;
 
 import dev.rondo.server.redis.reply.RedisValue;
 import dev.rondo.server.redis.reply.ServerAddress;
+import dev.rondo.server.redis.reply.ServerErrorException;
 import dev.rondo.server.tools.client.ClusterMaster;
 import dev.rondo.server.tools.client.RedisConnection;
 import dev.rondo.storage.key.Slots;
@@ -84,7 +85,21 @@ public final class DiscoveredRoutes implements Routes {
   /** Follows the slot map of a cluster. */
   public static Routes ofCluster(List<ServerAddress> seeds, Consumer<String> log)
       throws IOException {
-    return new DiscoveredRoutes(seeds, true, ClusterMaster::all, log).start(CLUSTER_MILLIS);
+    return new DiscoveredRoutes(seeds, true, DiscoveredRoutes::slotMap, log).start(CLUSTER_MILLIS);
+  }
+
+  /** Rondo's client port shows its slot map to Rondo's tools once they have named themselves. */
+  private static List<ClusterMaster> slotMap(RedisConnection connection, ServerAddress source)
+      throws IOException {
+    try {
+      return ClusterMaster.all(connection, source);
+    } catch (ServerErrorException e) {
+      if (!String.valueOf(e.getMessage()).contains("direct port")) {
+        throw e;
+      }
+      var _ = connection.call("CLIENT", "SETINFO", "LIB-NAME", "rondo");
+      return ClusterMaster.all(connection, source);
+    }
   }
 
   private Routes start(int periodMillis) throws IOException {

@@ -1,6 +1,8 @@
 package dev.rondo.server.tools.cli;
 
 import dev.rondo.server.redis.reply.RedisValue;
+import dev.rondo.server.redis.reply.ServerErrorException;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -9,8 +11,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code rondo ping}: asks a node whether it serves clients. Prints {@code PONG}, or fails and says
- * why.
+ * {@code rondo ping}: asks whether a node runs. Prints {@code PONG}, or the error of a node that is
+ * cut off, which a restart would not help. Otherwise it fails and says why.
  */
 @Command(name = "ping", description = "Checks that a node answers PING.", sortOptions = false)
 final class PingCommand implements Callable<Integer> {
@@ -21,12 +23,23 @@ final class PingCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     NodeOptions.Address address = node.address();
-    RedisValue answer =
-        node.ask(address.host(), address.port(), List.of(List.of("PING"))).getFirst();
-    if (!(answer instanceof RedisValue.Text text)) {
-      throw node.unexpected(answer.toString());
-    }
-    spec.commandLine().getOut().println(text.value());
+    spec.commandLine().getOut().println(ping(address));
     return 0;
+  }
+
+  private String ping(NodeOptions.Address address) throws IOException, InterruptedException {
+    try {
+      RedisValue answer =
+          node.ask(address.host(), address.port(), List.of(List.of("PING"))).getFirst();
+      if (answer instanceof RedisValue.Text text) {
+        return text.value();
+      }
+      throw node.unexpected(answer.toString());
+    } catch (ServerErrorException e) {
+      if (e.isClusterDown()) {
+        return String.valueOf(e.getMessage());
+      }
+      throw e;
+    }
   }
 }

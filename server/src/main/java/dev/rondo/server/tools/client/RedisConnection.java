@@ -66,13 +66,16 @@ public final class RedisConnection implements Closeable {
     return connection;
   }
 
-  /** Connects, and checks that the server accepts this client. */
+  /** Connects, and checks that the server accepts this client, even if it is cut off. */
   public static RedisConnection openAndPing(ServerAddress address) throws IOException {
     RedisConnection connection = open(address);
     try {
       connection.exchange(List.of(words(List.of("PING"))));
       return connection;
     } catch (IOException | RuntimeException e) {
+      if (e instanceof ServerErrorException error && error.isClusterDown()) {
+        return connection;
+      }
       connection.close();
       throw e;
     }

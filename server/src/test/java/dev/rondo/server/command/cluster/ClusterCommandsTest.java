@@ -3,6 +3,8 @@ package dev.rondo.server.command.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.cluster.data.vectorclock.Deletions;
 import dev.rondo.cluster.membership.gossip.MemberState;
@@ -30,6 +32,7 @@ import dev.rondo.server.command.strings.StringCommands;
 import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.transactions.TransactionCommands;
+import dev.rondo.server.config.consistency.ConsistencyPolicy;
 import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.Monitors;
 import dev.rondo.server.session.Sessions;
@@ -43,6 +46,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +54,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The formats were compared with those of a Redis 7.0.15 Cluster. */
 final class ClusterCommandsTest {
@@ -60,6 +66,9 @@ final class ClusterCommandsTest {
   private @Nullable CommandHarness node;
   private ClusterFixture cluster = new ClusterFixture();
   private SlotsView view = SlotsView.ALL;
+  private Discovery discovery = new Discovery(true, false, 0);
+  private Set<Level> cutOff = Set.of();
+  private int oneMasterMaps;
 
   @AfterEach
   void close() {
@@ -71,23 +80,24 @@ final class ClusterCommandsTest {
   private CommandHarness open(@Nullable Supplier<ClusterReport> report) {
     CommandHarness.SettableClock nodeClock = new CommandHarness.SettableClock();
     Store store = HeapStores.open(1 << 20, nodeClock, 1);
-    List<CommandSpec> rows =
-        new ArrayList<>(
-            new ClusterCommands(
-                    report == null
-                        ? null
-                        : new ClusterControl(
-                            report,
-                            () -> true,
-                            new TestChanges(),
-                            repair,
-                            new Replica(
-                                    store, nodeClock, new HybridClock(nodeClock), Deletions.PURGE)
-                                .keyspace()),
-                    view,
-                    true,
-                    new Background(Runnable::run))
-                .rows());
+    ClusterCommands commands =
+        new ClusterCommands(
+            report == null
+                ? null
+                : new ClusterControl(
+                    report,
+                    () -> true,
+                    level -> cutOff.contains(level),
+                    _ -> ClusterFixture.TWO,
+                    () -> oneMasterMaps++,
+                    new TestChanges(),
+                    repair,
+                    new Replica(store, nodeClock, new HybridClock(nodeClock), Deletions.PURGE)
+                        .keyspace()),
+            view,
+            discovery,
+            new Background(Runnable::run));
+    List<CommandSpec> rows = new ArrayList<>(commands.rows());
     rows.addAll(new StringCommands(() -> 512L << 20).rows());
     rows.addAll(new TransactionCommands().rows());
     InstantSource clock = InstantSource.system();
@@ -104,7 +114,7 @@ final class ClusterCommandsTest {
                 new ClientPause(clock),
                 Unblocking.NONE,
                 clock)
-            .rows());
+            .rows(commands::requireService));
     CommandHarness opened = CommandHarness.over(store, nodeClock, rows);
     node = opened;
     return opened;
@@ -295,6 +305,84 @@ final class ClusterCommandsTest {
     return Transcript.tests(getClass(), "alone.transcript", open(null));
   }
 
+  private CommandHarness oneServer(String library) {
+    discovery = new Discovery(false, false, 27_001);
+    CommandHarness opened = open(() -> cluster.report());
+    opened.session().libraryName(library);
+    return opened;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "rueidis", "SE.Redis", "ioredis", "jedisx", "vertx-redis-client"})
+  void theClientPortRefusesTheSlotMapAndNamesTheDirectPort(String library) {
+    CommandHarness client = oneServer(library);
+    for (String map : List.of("SLOTS", "SHARDS", "NODES")) {
+      assertThat(client.run("CLUSTER", map))
+          .startsWith("-ERR This instance has cluster support disabled")
+          .contains("direct port 27001");
+    }
+    assertThat(client.run("CLUSTER", "INFO")).contains("cluster_state:ok");
+    client.session().name("redisinsight-common-1234");
+    assertThat(client.run("CLUSTER", "INFO")).startsWith("-ERR This instance has cluster");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"jedis", "Lettuce", "Lettuce(spring-data-redis_v4.2.0)"})
+  void jedisAndLettuceGetOneMasterUntilItFails(String library) {
+    CommandHarness client = oneServer(library);
+    assertThat(client.run("CLUSTER", "SLOTS"))
+        .startsWith("*1\r\n*5\r\n:0\r\n:16383\r\n")
+        .containsSubsequence(":7002", ":7001", ":7003");
+    assertThat(client.run("CLUSTER", "SHARDS")).startsWith("*1\r\n").containsOnlyOnce("master");
+    assertThat(client.run("CLUSTER", "NODES"))
+        .contains(
+            ":7001@17001 myself,slave " + ID_2,
+            ":7002@17002 master - 0 0 5 connected 0-16383\n",
+            ":7003@17003 slave " + ID_2);
+    assertThat(oneMasterMaps).isEqualTo(3);
+
+    cluster.set(2, MemberState.UP, Status.SUSPECT).set(3, "far", MemberState.UP, Status.LIVE);
+    assertThat(client.run("CLUSTER", "NODES"))
+        .contains("myself,master - 0 0 5 connected 0-16383\n", "slave,fail? " + ID_1)
+        .doesNotContain(ID_3);
+  }
+
+  @Test
+  void aConfiguredDirectPortGivesJedisAllMasters() {
+    discovery = new Discovery(false, true, 6381);
+    CommandHarness client = open(cluster::report);
+    client.session().libraryName("jedis");
+    assertThat(client.run("CLUSTER", "SLOTS")).startsWith("*4\r\n");
+    assertThat(oneMasterMaps).isZero();
+  }
+
+  @Test
+  void vertxNeverGetsTwoRangesOfOneMaster() {
+    CommandHarness client = open(cluster::report);
+    assertThat(client.run("CLUSTER", "SLOTS")).startsWith("*4\r\n");
+    client.session().libraryName("vertx-redis-client(quarkus)");
+    assertThat(client.run("CLUSTER", "SLOTS")).startsWith("*1\r\n");
+    assertThat(oneMasterMaps).isZero();
+  }
+
+  @Test
+  void aNodeThatIsCutOffRefusesPingAndTheSlotMap() {
+    CommandHarness client = open(cluster::report);
+    client.policy(ConsistencyPolicy.of(Consistency.QUORUM));
+    cutOff = Set.of(Level.Named.ALL);
+    assertThat(client.run("PING")).isEqualTo("+PONG\r\n");
+
+    cutOff = Set.of(Level.Named.QUORUM);
+    for (String line :
+        List.of("PING", "PING x", "CLUSTER SLOTS", "CLUSTER SHARDS", "CLUSTER NODES")) {
+      assertThat(client.runLine(line)).as(line).startsWith("-CLUSTERDOWN ");
+    }
+    for (String line :
+        List.of("HELLO", "ECHO x", "CLUSTER INFO", "CLUSTER MEMBERS", "CLUSTER RANGES")) {
+      assertThat(client.runLine(line)).as(line).doesNotStartWith("-");
+    }
+  }
+
   @TestFactory
   Stream<DynamicTest> answersWhatRedisClusterAnswers() {
     return Transcript.tests(getClass(), "cluster.transcript", member());
@@ -303,7 +391,7 @@ final class ClusterCommandsTest {
   @Test
   void commandInfoMatchesRedis() throws IOException {
     List<CommandSpec> rows =
-        new ClusterCommands(null, view, true, new Background(Runnable::run))
+        new ClusterCommands(null, view, discovery, new Background(Runnable::run))
             .rows().stream()
                 .flatMap(row -> Stream.concat(Stream.of(row), row.subcommands().values().stream()))
                 .toList();
