@@ -57,7 +57,7 @@ abstract class JedisTestCase extends AgainstEachServer {
               RedisClient.builder().hostAndPort(hostAndPort()).clientConfig(config()).build();
           case CLUSTER ->
               RedisClusterClient.builder()
-                  .nodes(Set.of(hostAndPort()))
+                  .nodes(Set.of(new HostAndPort("127.0.0.1", portForClient())))
                   .clientConfig(config())
                   .build();
         };

@@ -75,7 +75,7 @@ abstract class LettuceTestCase extends AgainstEachServer {
     RedisURI uri =
         RedisURI.builder()
             .withHost("127.0.0.1")
-            .withPort(server().port())
+            .withPort(portForClient())
             .withClientName(CLIENT_NAME)
             .withTimeout(Duration.ofSeconds(30))
             .build();

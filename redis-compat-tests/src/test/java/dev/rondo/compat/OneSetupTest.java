@@ -147,9 +147,11 @@ class OneSetupTest {
       expectOk(client, "CLIENT SETINFO LIB-NAME jedis");
       assertThat(call(client, "CLUSTER SLOTS").children()).hasSize(1);
     }
-    assertThat(
-            RondoProcess.command(LIMIT, "doctor", "--port", "" + cluster.node(1).port()).output())
-        .contains("Give these clients the direct port");
+    String port = "" + cluster.node(1).port();
+    await()
+        .untilAsserted(() ->
+            assertThat(RondoProcess.command(LIMIT, "doctor", "--port", port).output())
+                .contains("Give these clients the direct port"));
   }
 
   /** With one address, rueidis falls back to a plain client if the error mentions a cluster. */

@@ -34,7 +34,7 @@ class UncommittedReadTest {
   private RawClient connect(RondoProcess node) {
     RawClient client = node.connect();
     clients.add(client);
-    assertThat(client.call("PING").isError()).isFalse();
+    assertThat(client.call("ECHO", "connected").isError()).isFalse();
     return client;
   }
 

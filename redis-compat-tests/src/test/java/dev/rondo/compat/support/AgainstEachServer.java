@@ -136,6 +136,11 @@ public abstract class AgainstEachServer {
     }
   }
 
+  /** The port for this kind of client. Only the direct port spreads a cluster client's commands. */
+  protected final int portForClient() {
+    return clientKind() == ClientKind.CLUSTER ? RondoCluster.directPort(server()) : server().port();
+  }
+
   /** The ports of the nodes that coordinate some slots. */
   private static Set<Long> masters(RawClient client) {
     return RondoCluster.masters(client).stream()
