@@ -1,13 +1,15 @@
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.engine.DiskStore;
+import dev.rondo.storage.engine.OnLoss;
 import dev.rondo.storage.entry.DataType;
-import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
-import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.store.StoreSettings;
+import dev.rondo.storage.version.Dot;
 import dev.rondo.storage.version.RowVersion;
-import dev.rondo.storage.engine.DiskStore;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -25,7 +27,12 @@ final class AlterRows {
         new StoreSettings(
             Path.of(arguments[0]), 16, StoreSettings.Fsync.ALWAYS, 1 << 20, 8 << 20, 0, 2);
     try (DiskStore store =
-        DiskStore.open(settings, InstantSource.system(), new SplittableRandom())) {
+        DiskStore.open(
+            settings,
+            InstantSource.system(),
+            new SplittableRandom(),
+            ExpiryRules.NONE,
+            OnLoss.REFUSE)) {
       store.pauseExpiry(true);
       for (int i = 0; i < Integer.parseInt(arguments[1]); i++) {
         alter(store, new Key(0, ("k" + i).getBytes(StandardCharsets.UTF_8)), i % 2 == 0);
@@ -47,9 +54,7 @@ final class AlterRows {
                   Entry.NO_EXPIRY,
                   0,
                   SingleElement.of(new Dot(99, 7, 7), new byte[] {'?'}));
-          return removes
-              ? Mutation.Outcome.purge(true)
-              : Mutation.Outcome.put(true, strange);
+          return removes ? Mutation.Outcome.purge(true) : Mutation.Outcome.put(true, strange);
         };
     store.mutate(
         key,

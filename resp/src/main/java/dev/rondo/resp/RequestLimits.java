@@ -31,11 +31,6 @@ public record RequestLimits(long maxBulkBytes, int maxArguments, long maxRequest
     return new RequestLimits(bytes, maxArguments, maxRequestBytes);
   }
 
-  /** These limits with another {@link #maxArguments}. */
-  public RequestLimits withMaxArguments(int arguments) {
-    return new RequestLimits(maxBulkBytes, arguments, maxRequestBytes);
-  }
-
   /** These limits with another {@link #maxRequestBytes}. */
   public RequestLimits withMaxRequestBytes(long bytes) {
     return new RequestLimits(maxBulkBytes, maxArguments, bytes);

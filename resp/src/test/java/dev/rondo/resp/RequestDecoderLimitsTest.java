@@ -152,7 +152,7 @@ class RequestDecoderLimitsTest {
   @Test
   void appliesChangedLimitsAtTheNextHeader() {
     connection.receive("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n");
-    limits = limits.withMaxBulkBytes(10).withMaxArguments(2);
+    limits = new RequestLimits(10, 2, limits.maxRequestBytes());
     connection.receive("$10\r\n0123456789\r\n");
     connection.receive(request("GET", "k"));
     assertThat(connection.requests()).hasSize(2);
@@ -163,7 +163,7 @@ class RequestDecoderLimitsTest {
 
   @Test
   void boundsTheNumberOfArguments() {
-    limits = limits.withMaxArguments(2);
+    limits = new RequestLimits(limits.maxBulkBytes(), 2, limits.maxRequestBytes());
     assertThat(thrownBy(() -> connection.receive("*3\r\n")))
         .hasMessage("Protocol error: invalid multibulk length");
   }
@@ -172,7 +172,8 @@ class RequestDecoderLimitsTest {
   void limitsArePositive() {
     RequestLimits valid = RequestLimits.DEFAULT;
     assertThatIllegalArgumentException().isThrownBy(() -> valid.withMaxBulkBytes(0));
-    assertThatIllegalArgumentException().isThrownBy(() -> valid.withMaxArguments(0));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> new RequestLimits(valid.maxBulkBytes(), 0, valid.maxRequestBytes()));
     assertThatIllegalArgumentException().isThrownBy(() -> valid.withMaxRequestBytes(-1));
   }
 

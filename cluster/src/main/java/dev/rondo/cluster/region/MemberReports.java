@@ -4,7 +4,6 @@ import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.network.transport.RegionMessages.Lag;
 import dev.rondo.cluster.network.transport.RegionMessages.Report;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,10 +53,6 @@ final class MemberReports {
 
   private Last lastOf(NodeId member) {
     return Objects.requireNonNull(byMember.get(member));
-  }
-
-  boolean isReachable(Region region) {
-    return !Collections.disjoint(answering, region.nodes());
   }
 
   /** Whether no further member is about to answer. */

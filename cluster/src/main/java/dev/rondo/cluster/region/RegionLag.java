@@ -6,9 +6,8 @@ package dev.rondo.cluster.region;
  * @param millis this region has all writes of the other that are older. If that is not known, it is
  *     the time since this node began to ask
  * @param isKnown false until a node of this region has caught up with the other since its start
- * @param isReachable whether any node of the other region answers
  */
-public record RegionLag(Region region, long millis, boolean isKnown, boolean isReachable) {
+public record RegionLag(Region region, long millis, boolean isKnown) {
   /** Whether the lag may be longer than a limit. */
   public boolean exceeds(long maxMillis) {
     return !isKnown || millis > maxMillis;

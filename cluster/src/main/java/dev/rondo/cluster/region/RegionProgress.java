@@ -165,8 +165,7 @@ public final class RegionProgress {
     long upTo = watermarks.upToMillis(region);
 
     boolean isKnown = upTo != RegionWatermark.UNKNOWN;
-    return new RegionLag(
-        region, now() - (isKnown ? upTo : beganMillis), isKnown, reports.isReachable(region));
+    return new RegionLag(region, now() - (isKnown ? upTo : beganMillis), isKnown);
   }
 
   private long now() {

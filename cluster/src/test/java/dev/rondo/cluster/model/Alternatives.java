@@ -5,6 +5,7 @@ import static dev.rondo.cluster.model.EntryRow.LEASE;
 import dev.rondo.storage.bytes.SplitMix;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.version.Format10Notes;
 import dev.rondo.storage.version.LeaseActors;
 import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.version.VectorClock;
@@ -29,7 +30,7 @@ final class Alternatives {
     VectorClock clock = merged.version().counters();
     int[] kept = IntStream.range(0, clock.size()).filter(i -> clock.actor(i) != VARIANT).toArray();
     return merged.with(
-        RowVersion.ofCounters(
+        Format10Notes.versionOf(
             VectorClock.of(
                 Arrays.stream(kept).mapToLong(clock::actor).toArray(),
                 Arrays.stream(kept).mapToLong(clock::counter).toArray())));

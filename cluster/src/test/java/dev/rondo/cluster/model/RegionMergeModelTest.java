@@ -16,6 +16,7 @@ import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.HashFields;
 import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.version.Format10Notes;
 import dev.rondo.storage.version.GenerationNotes;
 import dev.rondo.storage.version.LeaseActors;
 import dev.rondo.storage.version.VectorClock;
@@ -163,15 +164,15 @@ final class RegionMergeModelTest {
       boolean isWriteBack = effect instanceof Change.Keep;
       boolean creates = !isLive && !written.isTombstone() && !isWriteBack;
       if (effect instanceof Change.Delete) {
-        notes = notes.withDeleted(stored == null ? 0 : stored.createdMillis());
+        notes = Format10Notes.withDeleted(notes, stored == null ? 0 : stored.createdMillis());
       } else if (stored != null && !isLive && !isWriteBack) {
-        notes = notes.withLapsed(stored.createdMillis());
+        notes = Format10Notes.withLapsed(notes, stored.createdMillis());
       }
       if (stored == null || !isWriteBack) {
         boolean isFirm = creates || (isLive && effect instanceof Change.Edit && !isFinal);
         VectorClock firm =
             isFirm ? written.version().clock() : Entry.versionOf(stored).history().firm();
-        notes = notes.withFirmWrite(actor, firm.counterOf(actor));
+        notes = Format10Notes.withFirmWrite(notes, actor, firm.counterOf(actor));
       }
       return new Entry(
           written.type(),

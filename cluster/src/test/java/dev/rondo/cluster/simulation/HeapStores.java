@@ -2,7 +2,6 @@ package dev.rondo.cluster.simulation;
 
 import dev.rondo.storage.commit.DiskGuard;
 import dev.rondo.storage.engine.DiskStore;
-import dev.rondo.storage.engine.FormatFile;
 import dev.rondo.storage.engine.StoreLimits;
 import dev.rondo.storage.engine.StoreResources;
 import dev.rondo.storage.entry.TreeElements;
@@ -42,7 +41,7 @@ public final class HeapStores {
             random.nextLong(),
             clock,
             new SimTable(() -> false),
-            FormatFile.NONE,
+            format -> format,
             new SimLog(),
             new SimBodyFiles(),
             new DiskGuard(0, () -> Long.MAX_VALUE, new DiskReserve(unused, 0)),

@@ -35,7 +35,7 @@ public final class SimLog implements Log, Log.Source {
       }
       replay.frame(ByteCursor.wrap(frame));
     });
-    force();
+    force(end());
     return this;
   }
 

@@ -1,9 +1,8 @@
 package dev.rondo.server.acl;
 
+import dev.rondo.storage.bytes.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -26,11 +25,7 @@ final class Passwords {
   }
 
   static String hash(byte[] password) {
-    try {
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(password));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
+    return Hashes.hex("SHA-256", password);
   }
 
   /**

@@ -60,7 +60,7 @@ public record OutputBufferLimits(Map<ClientClass, Limit> byClass) {
   }
 
   static final ValueType<OutputBufferLimits> TYPE =
-      new ValueType<>() {
+      new ManyWords<>("normal|replica|pubsub <hard bytes> <soft bytes> <soft seconds> ...") {
         @Override
         public OutputBufferLimits parse(List<String> words, OutputBufferLimits current)
             throws InvalidSettingException {
@@ -94,16 +94,6 @@ public record OutputBufferLimits(Map<ClientClass, Limit> byClass) {
                     Long.toString(limit.softSeconds()));
               })
               .toList();
-        }
-
-        @Override
-        public boolean takesManyWords() {
-          return true;
-        }
-
-        @Override
-        public String allowed() {
-          return "normal|replica|pubsub <hard bytes> <soft bytes> <soft seconds> ...";
         }
       };
 

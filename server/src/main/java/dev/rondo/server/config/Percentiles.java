@@ -30,7 +30,7 @@ public record Percentiles(List<Double> values) {
   }
 
   static final ValueType<Percentiles> TYPE =
-      new ValueType<>() {
+      new ManyWords<>("numbers from 0 to 100") {
         @Override
         public Percentiles parse(List<String> words, Percentiles current)
             throws InvalidSettingException {
@@ -56,16 +56,6 @@ public record Percentiles(List<Double> values) {
         @Override
         public List<List<String>> fileLines(Percentiles value) {
           return List.of(ValueTypes.splitAtBlanks(format(value)));
-        }
-
-        @Override
-        public boolean takesManyWords() {
-          return true;
-        }
-
-        @Override
-        public String allowed() {
-          return "numbers from 0 to 100";
         }
       };
 

@@ -21,7 +21,7 @@ public record SavePoints(List<Point> points) {
   }
 
   static final ValueType<SavePoints> TYPE =
-      new ValueType<>() {
+      new ManyWords<>("\"\" | <seconds> <changes> ...") {
         @Override
         public SavePoints parse(List<String> words, SavePoints current)
             throws InvalidSettingException {
@@ -62,16 +62,6 @@ public record SavePoints(List<Point> points) {
           return value.points().stream()
               .map(point -> List.of(Long.toString(point.seconds()), Long.toString(point.changes())))
               .toList();
-        }
-
-        @Override
-        public boolean takesManyWords() {
-          return true;
-        }
-
-        @Override
-        public String allowed() {
-          return "\"\" | <seconds> <changes> ...";
         }
       };
 

@@ -8,13 +8,15 @@ import java.util.List;
  * Addresses of other nodes as text: {@code host:port} with the port for clients, or {@code
  * host:port@busport} if the port for nodes is not 10,000 higher, as in Redis Cluster.
  */
-final class SeedList implements ValueType<List<NodeAddress>> {
+final class SeedList extends ManyWords<List<NodeAddress>> {
   static final SeedList TYPE = new SeedList();
 
   private static final int MAX_SEEDS = 64;
   private static final int MAX_PORT = 65_535;
 
-  private SeedList() {}
+  private SeedList() {
+    super("up to " + MAX_SEEDS + " addresses host:port, with commas between");
+  }
 
   @Override
   public List<NodeAddress> parse(List<String> words, List<NodeAddress> current)
@@ -56,15 +58,5 @@ final class SeedList implements ValueType<List<NodeAddress>> {
       words.add(new NodeAddress(bus.host(), client) + "@" + bus.port());
     }
     return String.join(",", words);
-  }
-
-  @Override
-  public boolean takesManyWords() {
-    return true;
-  }
-
-  @Override
-  public String allowed() {
-    return "up to " + MAX_SEEDS + " addresses host:port, with commas between";
   }
 }

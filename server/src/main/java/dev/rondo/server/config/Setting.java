@@ -103,11 +103,6 @@ public final class Setting<T> {
     return defaultValue;
   }
 
-  /** The default as CONFIG GET would show it. */
-  public String defaultText() {
-    return type.format(defaultValue);
-  }
-
   /** The default as help shows it, see {@link ValueType#document}. */
   public String documentedDefault() {
     return type.document(defaultValue);

@@ -4,7 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Redis's {@code user}: a line for each user, its name and its rules. */
-final class UserLines implements ValueType<List<String>> {
+final class UserLines extends ManyWords<List<String>> {
+  UserLines() {
+    super("<name> <rules>");
+  }
+
   @Override
   public List<String> parse(List<String> words, List<String> current)
       throws InvalidSettingException {
@@ -34,15 +38,5 @@ final class UserLines implements ValueType<List<String>> {
   @Override
   public List<List<String>> fileLines(List<String> value) {
     return value.stream().map(line -> List.of(line.split(" "))).toList();
-  }
-
-  @Override
-  public boolean takesManyWords() {
-    return true;
-  }
-
-  @Override
-  public String allowed() {
-    return "<name> <rules>";
   }
 }

@@ -128,14 +128,9 @@ public final class Metadata {
     listeners.add(listener);
   }
 
-  /** Merges and saves another node's items. They take effect even if the disk fails. */
-  public void merge(Items theirs) {
-    add(theirs);
-    applyMerged();
-  }
-
   /**
-   * As {@link #merge(Items)}, but returns false instead if the items may be of a former cluster.
+   * Merges and saves another node's items. They take effect even if the disk fails. Returns false
+   * instead if they may be of a former cluster.
    *
    * @param joinsBefore the {@link #joins} when their sender was known to be a member
    */

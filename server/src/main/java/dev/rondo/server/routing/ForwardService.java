@@ -48,6 +48,7 @@ import dev.rondo.server.routing.peer.RequestHandlers;
 import dev.rondo.server.routing.peer.RoutingSettings;
 import dev.rondo.server.routing.scan.KeyspaceService;
 import dev.rondo.server.routing.tracking.RemoteTracking;
+import dev.rondo.server.session.AbsentConnection;
 import dev.rondo.server.session.Session;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.WriteOutcome;
@@ -142,7 +143,7 @@ public final class ForwardService implements ForwardHandler {
       handlers.handle(arrival, ForwardCodec.decode(command, limits.get()), done);
     } catch (MalformedMessageException e) {
       LOG.warn("another node sent an invalid request: {}", e.getMessage());
-      done.failure(unavailable("a node cannot decode the forwarded request"));
+      done.failure(ClusterException.unavailable("a node cannot decode the forwarded request"));
     }
   }
 
@@ -241,7 +242,7 @@ public final class ForwardService implements ForwardHandler {
       throw new MalformedMessageException("this command cannot be forwarded");
     }
     if (hasShed(own, command.caller())) {
-      done.failure(unavailable("the node has passed the slot's lease on"));
+      done.failure(ClusterException.unavailable("the node has passed the slot's lease on"));
       return;
     }
     Session session = session(at, command.caller());
@@ -487,10 +488,7 @@ public final class ForwardService implements ForwardHandler {
     checks.checkDatabase(caller.database());
     Session session =
         Session.ofRequest(
-            NO_CLIENT_ID,
-            new ForwardedConnection(caller.clientAddress()),
-            at.millis(),
-            unrestricted);
+            NO_CLIENT_ID, new AbsentConnection(caller.clientAddress()), at.millis(), unrestricted);
     session.fence(at.fence());
     session.caching().origin(at.origin());
     session.access().checkedElsewhere();
@@ -535,9 +533,5 @@ public final class ForwardService implements ForwardHandler {
           case OVERLOADED -> e instanceof LargeCommandException;
           case TOO_FEW_REPLICAS -> false;
         };
-  }
-
-  private static ClusterException unavailable(String message) {
-    return new ClusterException(ClusterException.Kind.UNAVAILABLE, message);
   }
 }

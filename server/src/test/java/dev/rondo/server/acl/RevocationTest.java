@@ -51,7 +51,8 @@ final class RevocationTest {
     }
 
     Node pull(Node other) {
-      metadata.merge(MetadataCodec.decode(MetadataCodec.encode(other.metadata.items())));
+      metadata.merge(
+          MetadataCodec.decode(MetadataCodec.encode(other.metadata.items())), metadata.joins());
       return this;
     }
 

@@ -81,8 +81,8 @@ final class SharedUsersTest {
 
   private void exchange() {
     if (two.metadata != null) {
-      one.metadata.merge(two.metadata.items());
-      two.metadata.merge(one.metadata.items());
+      one.metadata.merge(two.metadata.items(), one.metadata.joins());
+      two.metadata.merge(one.metadata.items(), two.metadata.joins());
     }
   }
 

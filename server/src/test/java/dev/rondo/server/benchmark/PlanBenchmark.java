@@ -5,6 +5,7 @@ import dev.rondo.server.config.ThreadPlan;
 import dev.rondo.server.tools.bench.Bench;
 import dev.rondo.server.tools.bench.Workload;
 import dev.rondo.server.tools.sizing.Costs;
+import dev.rondo.server.tools.sizing.Predictions;
 import dev.rondo.server.tools.sizing.RateCurve;
 import java.io.IOException;
 import java.time.Duration;
@@ -113,8 +114,8 @@ final class PlanBenchmark extends Benchmark {
                 + " | error of its ends | JIT compiler, not counted | failures");
     for (int i = 0; i < rows.size(); i++) {
       Costs.Run run = rows.get(i).run();
-      double low = costs.lowEnd().predict(run);
-      double high = costs.predict(run);
+      double low = Predictions.micros(costs.lowEnd(), run);
+      double high = Predictions.micros(costs, run);
       table.row(
           run.nodes(),
           run.clusterClients() ? "cluster" : "plain",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.Keyspace;
 import dev.rondo.cluster.data.replica.Replica;
+import dev.rondo.cluster.data.vectorclock.ClockPruning;
 import dev.rondo.cluster.data.vectorclock.Deletions;
 import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.resp.InlineArguments;
@@ -24,11 +25,13 @@ import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.Session;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.engine.DiskStore;
+import dev.rondo.storage.engine.OnLoss;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.ListPositions;
 import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.Store;
@@ -91,7 +94,8 @@ public final class CommandHarness implements AutoCloseable {
       Function<Replica, Keyspace> writer) {
     this.clock = clock;
     this.store = store;
-    this.replica = new Replica(store, clock, new HybridClock(clock), deletions);
+    this.replica =
+        new Replica(store, clock, new HybridClock(clock), deletions, ClockPruning.DEFAULT);
     this.keyspace = writer.apply(replica);
     this.dispatcher =
         Dispatcher.local(
@@ -123,7 +127,10 @@ public final class CommandHarness implements AutoCloseable {
     StoreSettings settings =
         new StoreSettings(
             directory, DATABASES, StoreSettings.Fsync.NO, CACHE_BYTES, CACHE_BYTES, 0, 1);
-    return new CommandHarness(DiskStore.open(settings, clock, new Random(1)), clock, rows);
+    return new CommandHarness(
+        DiskStore.open(settings, clock, new Random(1), ExpiryRules.NONE, OnLoss.REFUSE),
+        clock,
+        rows);
   }
 
   /** A node with these commands over a store that the test brings. */

@@ -2,6 +2,7 @@ package dev.rondo.server.command;
 
 import dev.rondo.server.command.durability.LogSync;
 import dev.rondo.server.command.keys.KeyCommands;
+import dev.rondo.server.command.keys.TestEncodings;
 import dev.rondo.server.command.strings.StringCommands;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.transactions.TransactionCommands;
@@ -41,11 +42,13 @@ public final class CommonRows {
     rows.addAll(
         new KeyCommands(
                 CommandHarness.DATABASES,
+                TestEncodings.DEFAULTS,
                 clock,
                 RandomGenerator.of("L64X128MixRandom"),
                 _ -> -1,
                 (_, _) -> {},
-                ALWAYS_SYNCED)
+                ALWAYS_SYNCED,
+                Runnable::run)
             .rows());
     return rows;
   }

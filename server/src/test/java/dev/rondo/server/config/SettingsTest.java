@@ -18,12 +18,12 @@ class SettingsTest {
   void everyDefaultIsAValueThatReadsBack(Setting<?> setting) throws InvalidSettingException {
     List<String> words =
         setting.type().takesManyWords()
-            ? ValueTypes.splitAtBlanks(setting.defaultText())
-            : List.of(setting.defaultText());
+            ? ValueTypes.splitAtBlanks(defaultText(setting))
+            : List.of(defaultText(setting));
 
     SettingValues parsed = SettingValues.DEFAULTS.parse(setting, words, false);
 
-    assertThat(parsed.format(setting)).isEqualTo(setting.defaultText());
+    assertThat(parsed.format(setting)).isEqualTo(defaultText(setting));
     assertThat(parsed.isDefault(setting) || setting == StorageSettings.DIR).isTrue();
   }
 
@@ -36,7 +36,7 @@ class SettingsTest {
             .toList();
 
     SettingValues read = Assignment.applyAll(lines, SettingValues.DEFAULTS);
-    assertThat(read.format(setting)).isEqualTo(setting.defaultText());
+    assertThat(read.format(setting)).isEqualTo(defaultText(setting));
   }
 
   @ParameterizedTest
@@ -78,5 +78,9 @@ class SettingsTest {
   void suggestsNothingForSomethingElse() {
     assertThat(Settings.similarTo("colour-of-the-sky")).isEmpty();
     assertThat(Settings.similarTo("x")).isEmpty();
+  }
+
+  private static String defaultText(Setting<?> setting) {
+    return Config.defaults().format(setting.name()).orElseThrow();
   }
 }

@@ -134,7 +134,7 @@ class ValueTypeTest {
                     .isEqualTo(
                         "ERR CONFIG SET failed (possibly related to argument '%s') - %s"
                             .formatted(name, reason)));
-    assertThat(config.format(name)).contains(Settings.find(name).orElseThrow().defaultText());
+    assertThat(config.format(name)).contains(Config.defaults().format(name).orElseThrow());
   }
 
   @Test

@@ -11,6 +11,7 @@ import dev.rondo.server.command.geo.GeoCommands;
 import dev.rondo.server.command.hashes.HashCommands;
 import dev.rondo.server.command.hyperloglog.HyperLogLogCommands;
 import dev.rondo.server.command.keys.KeyCommands;
+import dev.rondo.server.command.keys.TestEncodings;
 import dev.rondo.server.command.lists.ListCommands;
 import dev.rondo.server.command.sets.SetCommands;
 import dev.rondo.server.command.sort.SortCommands;
@@ -54,7 +55,16 @@ final class DataNode implements AutoCloseable {
             new SortCommands().rows(),
             new TransactionCommands().rows(),
             new CommandCommands().rows(),
-            new KeyCommands(1, clock, random, _ -> 0, (_, task) -> task.run(), new Synced()).rows())
+            new KeyCommands(
+                    1,
+                    TestEncodings.DEFAULTS,
+                    clock,
+                    random,
+                    _ -> 0,
+                    (_, task) -> task.run(),
+                    new Synced(),
+                    Runnable::run)
+                .rows())
         .flatMap(List::stream)
         .toList();
   }

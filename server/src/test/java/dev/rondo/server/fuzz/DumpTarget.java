@@ -8,6 +8,7 @@ import dev.rondo.server.redis.rdb.Crc64;
 import dev.rondo.server.redis.rdb.DumpFile;
 import dev.rondo.server.redis.rdb.FunctionPayload;
 import dev.rondo.server.redis.rdb.RdbPayload;
+import dev.rondo.server.redis.rdb.RestoredValue.StringValue;
 import dev.rondo.server.redis.rdb.UnsupportedRdbTypeException;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
@@ -59,7 +60,9 @@ final class DumpTarget implements FuzzTarget {
       }
     }
     byte[] counter = Bytes.of("HYLL\1\0\0\0\0\0\0\0\0\0\0\u0080\u007f\u00ff");
-    seeds.add(Inputs.of(VALUE, withoutEnd(new RdbPayload().dumpString(counter), FOOTER_BYTES)));
+    seeds.add(
+        Inputs.of(
+            VALUE, withoutEnd(new RdbPayload().dump(new StringValue(counter)), FOOTER_BYTES)));
     byte[] functions = FunctionPayload.dump(List.of(Bytes.of("#!lua name=l\n")));
     seeds.add(Inputs.of(FUNCTIONS, withoutEnd(functions, FOOTER_BYTES)));
     byte[] dump =

@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.rondo.server.admin.backup.Manifest;
 import dev.rondo.storage.bytes.ByteCursor;
+import dev.rondo.storage.bytes.Hashes;
 import dev.rondo.storage.commit.LogCodec;
 import dev.rondo.storage.compression.CompressedBody;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.HeadCodec;
 import dev.rondo.storage.files.Inventory;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.log.LogFrame;
 import dev.rondo.storage.log.LogReader;
 import dev.rondo.storage.store.HintCodec;
 import java.io.IOException;
@@ -105,7 +105,7 @@ final class FileTarget implements FuzzTarget {
 
   private static byte[] withChecksumFirst(byte[] bytes) {
     return ByteBuffer.allocate(Integer.BYTES + bytes.length)
-        .putInt(LogFrame.checksum(bytes, 0, bytes.length))
+        .putInt(Hashes.crc32c(bytes, 0, bytes.length))
         .put(bytes)
         .array();
   }
@@ -119,9 +119,9 @@ final class FileTarget implements FuzzTarget {
             "rondo-backup 1\nname n\ncluster c\nnode 01\nepoch 2\nreplicas 3\nring 01 02\ntaken 4\n"
                 + "file 5 6 %s db/CURRENT".formatted("ab".repeat(32))));
     ByteBuffer log = ByteBuffer.allocate(100).put("RLOG\1".getBytes(UTF_8)).putLong(0).putLong(0);
-    int frame = log.putInt(LogFrame.checksum(log.array(), 0, log.position())).position();
+    int frame = log.putInt(Hashes.crc32c(log.array(), 0, log.position())).position();
     log.put("RLFR".getBytes(UTF_8)).putInt(1).putLong(0).put((byte) 5);
-    log.putInt(LogFrame.checksum(log.array(), frame, log.position() - frame));
+    log.putInt(Hashes.crc32c(log.array(), frame, log.position() - frame));
     seeds.add(Inputs.of(LOG_FILE, log.array()));
     return seeds;
   }

@@ -88,7 +88,7 @@ final class MetadataTest {
 
   @Test
   void ownChangeWinsOverAClockThatWasAheadAndTransientOnesAreNotSaved() {
-    metadata.merge(one(Namespace.TRANSIENT_SETTINGS, "k", 1000, "theirs"));
+    metadata.merge(one(Namespace.TRANSIENT_SETTINGS, "k", 1000, "theirs"), metadata.joins());
     metadata.put(Namespace.TRANSIENT_SETTINGS, "k", "own");
     metadata.save();
 
@@ -117,7 +117,8 @@ final class MetadataTest {
 
     assertThatThrownBy(() -> metadata.commit(one(Namespace.FUNCTIONS, "l", 1, "x")))
         .isInstanceOf(UncheckedIOException.class);
-    assertThatThrownBy(() -> metadata.merge(revocation)).isInstanceOf(UncheckedIOException.class);
+    assertThatThrownBy(() -> metadata.merge(revocation, metadata.joins()))
+        .isInstanceOf(UncheckedIOException.class);
 
     assertThat(metadata.items()).isEqualTo(revocation);
     assertThat(metadata.isChanged()).isTrue();

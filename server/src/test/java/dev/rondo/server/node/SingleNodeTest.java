@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.redis.rdb.RdbPayload;
+import dev.rondo.server.redis.rdb.RestoredValue.StringValue;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -56,7 +57,7 @@ class SingleNodeTest {
 
   @Test
   void restoreSetsTheFrequency() throws IOException {
-    byte[] dump = new RdbPayload().dumpString(new byte[] {'v'});
+    byte[] dump = new RdbPayload().dump(new StringValue(new byte[] {'v'}));
     String payload = '"' + HexFormat.of().withPrefix("\\x").formatHex(dump) + '"';
     try (LocalNode node = new LocalNode(directory).start("--maxmemory-policy", "allkeys-lfu")) {
       assertThat(node.send("RESTORE k 0 " + payload + " FREQ 200", "OBJECT FREQ k"))

@@ -40,7 +40,7 @@ final class ConsistencyOfRequestsTest {
   }
 
   private static ConsistencyRule rule(String about, @Nullable Named read, @Nullable Named write) {
-    return new ConsistencyRule(about, new ConsistencyChoice(read, write));
+    return new ConsistencyRule(about, new ConsistencyChoice(read, write), null, null);
   }
 
   private void policy(List<ConsistencyRule> users, ConsistencyRule... patterns) {

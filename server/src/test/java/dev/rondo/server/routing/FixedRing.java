@@ -4,6 +4,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.network.transport.NodeAddress;
+import dev.rondo.cluster.request.coordinator.SettledCluster;
 import dev.rondo.cluster.upgrade.Feature;
 import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
@@ -62,7 +63,7 @@ public final class FixedRing {
     return all;
   }
 
-  private final class View implements ClusterState {
+  private final class View implements SettledCluster {
 
     private final NodeId id;
 
@@ -118,7 +119,7 @@ public final class FixedRing {
 
     @Override
     public @Nullable NodeId writeCoordinator(int slot, Level level) {
-      return leaseholder != null ? leaseholder : ClusterState.super.writeCoordinator(slot, level);
+      return leaseholder != null ? leaseholder : SettledCluster.super.writeCoordinator(slot, level);
     }
 
     @Override

@@ -10,11 +10,13 @@ import dev.rondo.cluster.data.replica.RowAges;
 import dev.rondo.cluster.data.replication.ReadService;
 import dev.rondo.cluster.data.replication.UnconfirmedKeys;
 import dev.rondo.cluster.data.replication.WriteService;
+import dev.rondo.cluster.data.vectorclock.ClockPruning;
 import dev.rondo.cluster.data.vectorclock.Deletions;
 import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.network.peer.InFlightLimits;
 import dev.rondo.cluster.network.peer.Requests;
 import dev.rondo.cluster.network.peer.SlotLeases;
+import dev.rondo.cluster.request.coordinator.TestSettings;
 import dev.rondo.cluster.request.dispatch.ReplicatedKeyspace;
 import dev.rondo.cluster.request.quorum.RequestSettings;
 import dev.rondo.cluster.request.transaction.Transactions;
@@ -49,6 +51,7 @@ import dev.rondo.server.routing.peer.RoutingSettings;
 import dev.rondo.server.routing.pubsub.SubscriberService;
 import dev.rondo.server.routing.scan.FanOutKeyspace;
 import dev.rondo.server.routing.tracking.RemoteTracking;
+import dev.rondo.server.session.AbsentConnection;
 import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.Monitors;
 import dev.rondo.server.session.Session;
@@ -111,7 +114,9 @@ public final class FrontEnd implements AutoCloseable {
     session = newSession();
     store = HeapStores.open(CACHE_BYTES, clock, number);
     id = new NodeId(store.actor());
-    replica = new Replica(store, clock, new HybridClock(clock), Deletions.KEEP_TOMBSTONE);
+    replica =
+        new Replica(
+            store, clock, new HybridClock(clock), Deletions.KEEP_TOMBSTONE, ClockPruning.DEFAULT);
 
     ClusterState state = cluster.ring.join(id);
     DirectNetwork.Link link = cluster.network.linkOf(id);
@@ -128,7 +133,8 @@ public final class FrontEnd implements AutoCloseable {
             cluster.iterations,
             link,
             (_, _, _) -> true,
-            RequestSettings.DEFAULT.withSloppy(true), // these nodes write without leases
+            TestSettings.of(
+                true, RequestSettings.DEFAULT.busyWrites()), // these nodes write without leases
             replicas,
             SlotLeases.NONE,
             new UnconfirmedKeys(SlotLeases.NONE, RowAges.NONE),
@@ -212,7 +218,7 @@ public final class FrontEnd implements AutoCloseable {
 
   public Session newSession() {
     return new Session(
-        1, new ForwardedConnection("127.0.0.1:50000"), clock.millis(), Account.unrestricted());
+        1, new AbsentConnection("127.0.0.1:50000"), clock.millis(), Account.unrestricted());
   }
 
   CommandTable table() {

@@ -2,10 +2,10 @@ package dev.rondo.server.routing;
 
 import dev.rondo.server.acl.Users;
 import dev.rondo.server.command.connection.ConnectionCommands;
-import dev.rondo.server.command.connection.Unblocking;
 import dev.rondo.server.command.consistency.ConsistencyCommands;
 import dev.rondo.server.command.durability.LogSync;
 import dev.rondo.server.command.keys.KeyCommands;
+import dev.rondo.server.command.keys.TestEncodings;
 import dev.rondo.server.command.lists.ListCommands;
 import dev.rondo.server.command.pubsub.PubSubCommands;
 import dev.rondo.server.command.scripting.ScriptingCommands;
@@ -50,21 +50,23 @@ final class FrontEndCommands {
                 FrontEnds.DATABASES,
                 new Users(() -> "", () -> false),
                 new Sessions(),
-                new TrackedKeys(new Sessions(), () -> 0),
+                new TrackedKeys(new Sessions(), () -> 0, () -> 0, () -> 0, 0),
                 node.monitors,
                 new Subscriptions(),
                 node.pause,
-                Unblocking.NONE,
+                (_, _) -> false,
                 cluster.clock)
             .rows());
     rows.addAll(
         new KeyCommands(
                 FrontEnds.DATABASES,
+                TestEncodings.DEFAULTS,
                 cluster.clock,
                 new Random(1),
                 node.replica.store()::idleMillis,
                 cluster::after,
-                new NoLog())
+                new NoLog(),
+                Runnable::run)
             .rows());
     if (cluster.hasScripts) {
       rows.addAll(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.replica.Replica;
+import dev.rondo.cluster.data.vectorclock.ClockPruning;
 import dev.rondo.cluster.data.vectorclock.Deletions;
 import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.server.acl.Account;
@@ -17,6 +18,7 @@ import dev.rondo.server.command.lists.ListCommands;
 import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.command.transactions.TransactionCommands;
 import dev.rondo.server.config.consistency.ConsistencyPolicy;
+import dev.rondo.server.session.AbsentConnection;
 import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.Monitors;
 import dev.rondo.server.session.Session;
@@ -37,14 +39,15 @@ final class PageMissTest {
   private final DiskStore store = HeapStores.open(8 << 20, clock, 1);
   private final RecordingObserver observer = new RecordingObserver();
   private final Session client =
-      new Session(1, new ForwardedConnection("client:1"), 0, Account.unrestricted());
+      new Session(1, new AbsentConnection("client:1"), 0, Account.unrestricted());
   private final Dispatcher dispatcher =
       Dispatcher.local(
           new CommandTable(
               Stream.of(new ListCommands().rows(), new TransactionCommands().rows())
                   .flatMap(List::stream)
                   .toList()),
-          new Replica(store, clock, new HybridClock(clock), Deletions.PURGE).keyspace(),
+          new Replica(store, clock, new HybridClock(clock), Deletions.PURGE, ClockPruning.DEFAULT)
+              .keyspace(),
           CommandChecks.withoutLimits(new ClientPause(clock), clock),
           new CommandReports(observer, new Monitors(clock), Audit.NONE, () -> 0),
           () -> ConsistencyPolicy.of(Consistency.ONE));

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.data.replica.PutListener;
-import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.network.transport.NodeAddress;
+import dev.rondo.cluster.request.coordinator.SettledCluster;
 import dev.rondo.cluster.request.forward.Forwarder;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.server.command.Bytes;
@@ -123,7 +123,7 @@ final class RemoteTrackingTest {
     }
   }
 
-  private final class View implements ClusterState {
+  private final class View implements SettledCluster {
     private final NodeId self;
 
     View(NodeId self) {

@@ -8,6 +8,7 @@ import dev.rondo.cluster.network.transport.WriteMessages;
 import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.placement.ring.Plan;
 import dev.rondo.cluster.placement.ring.Ring;
+import dev.rondo.cluster.placement.ringchange.RingAdmin;
 import dev.rondo.cluster.placement.share.ShareSettings;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
@@ -68,11 +69,13 @@ final class CleanSlotSimulationTest {
     final String bystander;
 
     static Move ofWeight(Simulation simulation) {
-      return new Move(simulation, node -> node.admin().reweigh(node.state().self(), 1));
+      return new Move(
+          simulation, node -> node.admin().reweigh(node.state().self(), 1, RingAdmin.Veto.NONE));
     }
 
     static Move ofDecommission(Simulation simulation) {
-      return new Move(simulation, node -> node.admin().leave(node.state().self()));
+      return new Move(
+          simulation, node -> node.admin().leave(node.state().self(), RingAdmin.Veto.NONE));
     }
 
     private Move(Simulation simulation, Consumer<Node> beginPlan) {

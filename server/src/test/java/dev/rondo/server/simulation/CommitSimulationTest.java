@@ -5,6 +5,7 @@ import static dev.rondo.server.simulation.CommitScene.scenes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.placement.ringchange.RingAdmin;
 import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.Entry;
 import java.time.Duration;
@@ -291,7 +292,7 @@ final class CommitSimulationTest {
                   .map(two -> "MSET " + two.replace(" ", " 1 ") + " 1")
                   .toArray(String[]::new));
           s.restartAll();
-          s.c.node().admin().leave(s.a.id());
+          s.c.node().admin().leave(s.a.id(), RingAdmin.Veto.NONE);
           s.pass(1000);
           s.cluster.healAndFinishPlans();
           assertThat(s.cluster.left).contains(s.a);

@@ -6,6 +6,7 @@ import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.network.transport.ForwardMessages;
 import dev.rondo.cluster.network.transport.Message;
 import dev.rondo.cluster.network.transport.WriteMessages;
+import dev.rondo.cluster.placement.ringchange.RingAdmin;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
@@ -104,7 +105,7 @@ final class KeyLockSimulationTest {
     scenes(s -> {
       s.cluster.network.setQuality(
           new LinkQuality(Duration.ofMillis(20), Duration.ofMillis(20), 0, 0));
-      s.a.node().admin().reweigh(s.a.id(), 50);
+      s.a.node().admin().reweigh(s.a.id(), 50, RingAdmin.Veto.NONE);
       List<CompletableFuture<Answer>> answers = new ArrayList<>();
       for (int i = 0; !s.a.node().state().isSwitching(); i++) {
         assertThat(i).as("rounds before SWITCH").isLessThan(500);

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.cluster.data.replication.BatchCodec;
 import dev.rondo.cluster.network.transport.WriteMessages;
+import dev.rondo.cluster.placement.ringchange.RingAdmin;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.server.simulation.SimCommand.Kind;
 import java.time.Duration;
@@ -60,7 +61,7 @@ final class LeaseSimulationTest {
         4,
         s -> {
           s.demandOneLeaseholder();
-          s.b.node().admin().leave(s.a.id());
+          s.b.node().admin().leave(s.a.id(), RingAdmin.Veto.NONE);
           for (int i = 0;
               i < 60_000
                   && s.cluster.members.stream()

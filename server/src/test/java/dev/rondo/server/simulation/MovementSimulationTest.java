@@ -11,6 +11,7 @@ import dev.rondo.cluster.placement.ring.Plan.Phase;
 import dev.rondo.cluster.placement.ring.Ring;
 import dev.rondo.cluster.placement.ring.Topology;
 import dev.rondo.cluster.placement.ringchange.PlanRefusedException;
+import dev.rondo.cluster.placement.ringchange.RingAdmin;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.server.simulation.SimCommand.Kind;
@@ -130,7 +131,7 @@ final class MovementSimulationTest {
           SimMember leaving = cluster.member(2);
           String key = firstKeyOf(holder, staying, leaving);
           simulation.runFor(Duration.ofMillis(2000 + simulation.newRandom().nextInt(250)));
-          holder.node().admin().leave(leaving.id());
+          holder.node().admin().leave(leaving.id(), RingAdmin.Veto.NONE);
           cluster.left.add(leaving);
           simulation.runUntil(
               "all prepare",
@@ -179,7 +180,7 @@ final class MovementSimulationTest {
 
   private static void leave(SimCluster cluster, SimMember leaving, RandomGenerator random) {
     SimMember teller = cluster.present().get(random.nextInt(cluster.present().size()));
-    teller.node().admin().leave(leaving.id());
+    teller.node().admin().leave(leaving.id(), RingAdmin.Veto.NONE);
     cluster.left.add(leaving);
     cluster.awaitService(MOVED_WITHIN);
     cluster.simulation.runUntil(
@@ -272,8 +273,12 @@ final class MovementSimulationTest {
             cluster.add().start();
           }
         }
-        case 2 -> teller.node().admin().leave(other.id());
-        case 3 -> teller.node().admin().reweigh(other.id(), 50 + random.nextInt(100));
+        case 2 -> teller.node().admin().leave(other.id(), RingAdmin.Veto.NONE);
+        case 3 ->
+            teller
+                .node()
+                .admin()
+                .reweigh(other.id(), 50 + random.nextInt(100), RingAdmin.Veto.NONE);
         default -> teller.node().admin().cancelPlan();
       }
     } catch (PlanRefusedException refused) {
@@ -510,7 +515,7 @@ final class MovementSimulationTest {
           SimMember keeper = cluster.member(0);
           SimMember lost = cluster.member(3);
           cluster.lose(lost);
-          keeper.node().admin().leave(cluster.member(2).id());
+          keeper.node().admin().leave(cluster.member(2).id(), RingAdmin.Veto.NONE);
           simulation.runFor(Duration.ofSeconds(2));
           keeper.node().admin().cancelPlan();
           SimMember fresh = cluster.add();

@@ -3,6 +3,7 @@ package dev.rondo.server.simulation;
 import dev.rondo.cluster.membership.gossip.MemberState;
 import dev.rondo.cluster.placement.ring.Topology;
 import dev.rondo.cluster.placement.ringchange.PlanRefusedException;
+import dev.rondo.cluster.placement.ringchange.RingAdmin;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.server.config.EvictionPolicy;
 import java.time.Duration;
@@ -335,14 +336,20 @@ final class RandomFaults {
     switch (random.nextInt(4)) {
       case 0 -> join(SimMember::start);
       case 1 -> {
-        Consumer<SimMember> leave = _ -> command(asked -> asked.node().admin().leave(node.id()));
+        Consumer<SimMember> leave =
+            _ -> command(asked -> asked.node().admin().leave(node.id(), RingAdmin.Veto.NONE));
         if (flushed == null) {
           leave.accept(node);
         } else {
           loseDisk(node, leave); // with its flushed rows
         }
       }
-      case 2 -> command(asked -> asked.node().admin().reweigh(node.id(), 50 + random.nextInt(100)));
+      case 2 ->
+          command(asked ->
+              asked
+                  .node()
+                  .admin()
+                  .reweigh(node.id(), 50 + random.nextInt(100), RingAdmin.Veto.NONE));
       default -> command(asked -> asked.node().admin().cancelPlan());
     }
   }

@@ -14,6 +14,7 @@ import dev.rondo.cluster.placement.ringchange.ForgetResult;
 import dev.rondo.cluster.placement.ringchange.PlanRefusedException;
 import dev.rondo.cluster.placement.share.ShareSettings;
 import dev.rondo.cluster.repair.antientropy.RepairSettings;
+import dev.rondo.cluster.request.coordinator.TestSettings;
 import dev.rondo.cluster.request.quorum.RequestSettings;
 import dev.rondo.cluster.simulation.Bottleneck;
 import dev.rondo.cluster.simulation.Frames;
@@ -310,7 +311,7 @@ final class SimCluster {
         JOIN_PATIENCE_MILLIS,
         NodeSettings.MOVE_BYTES_PER_SECOND,
         MembershipConfig.DEFAULTS,
-        RequestSettings.DEFAULT.withSloppy(options.sloppy).withBusyWrites(busyWrites),
+        TestSettings.of(options.sloppy, busyWrites),
         options.repair,
         shares);
   }

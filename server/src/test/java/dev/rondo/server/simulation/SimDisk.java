@@ -9,7 +9,6 @@ import dev.rondo.server.keyspace.expiry.ExpiredKeys;
 import dev.rondo.server.metadata.MemoryDisk;
 import dev.rondo.storage.commit.DiskGuard;
 import dev.rondo.storage.engine.DiskStore;
-import dev.rondo.storage.engine.FormatFile;
 import dev.rondo.storage.engine.Machine;
 import dev.rondo.storage.engine.StoreLimits;
 import dev.rondo.storage.engine.StoreResources;
@@ -162,7 +161,7 @@ final class SimDisk {
                 seed,
                 clock,
                 itsTable,
-                FormatFile.NONE,
+                format -> format,
                 itsLog,
                 itsBodies,
                 guard,

@@ -21,6 +21,7 @@ import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.durability.LogSync;
 import dev.rondo.server.command.hashes.HashCommands;
 import dev.rondo.server.command.keys.KeyCommands;
+import dev.rondo.server.command.keys.TestEncodings;
 import dev.rondo.server.command.lists.ListCommands;
 import dev.rondo.server.command.pubsub.PubSubCommands;
 import dev.rondo.server.command.sets.SetCommands;
@@ -164,7 +165,16 @@ final class SimFrontEnd implements ForwardHandler {
             new ConsistencyCommands().rows(),
             new PubSubCommands(subscriptions, subscribers.newBroadcast(), () -> true, false).rows(),
             Payments.rows(new SimScripts(node.keyspace(), scheduler, hasMemory)),
-            new KeyCommands(DATABASES, clock, random, _ -> -1, scheduler::schedule, log).rows())
+            new KeyCommands(
+                    DATABASES,
+                    TestEncodings.DEFAULTS,
+                    clock,
+                    random,
+                    _ -> -1,
+                    scheduler::schedule,
+                    log,
+                    Runnable::run)
+                .rows())
         .flatMap(List::stream)
         .toList();
   }

@@ -3,6 +3,7 @@ package dev.rondo.server.simulation;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.replica.Replica;
+import dev.rondo.cluster.data.vectorclock.ClockPruning;
 import dev.rondo.cluster.data.vectorclock.Deletions;
 import dev.rondo.cluster.membership.gossip.Affiliation;
 import dev.rondo.cluster.membership.gossip.LeaseShare;
@@ -322,7 +323,9 @@ final class SimMember implements Inbox {
           new WatchedStore(probe, disk, simulation, self.scheduler(), slowPercent, watcher());
       hints = opened.hints();
       iterations = new SimIterations(self, opened, random);
-      Replica replica = new Replica(opened, time, new HybridClock(time), Deletions.KEEP_TOMBSTONE);
+      Replica replica =
+          new Replica(
+              opened, time, new HybridClock(time), Deletions.KEEP_TOMBSTONE, ClockPruning.DEFAULT);
       replica.encoding().rangeLimits(RANGES);
       replica
           .generations()

@@ -5,6 +5,7 @@ import dev.rondo.cluster.async.Scheduler;
 import dev.rondo.cluster.data.keyspace.Change;
 import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.replica.Replica;
+import dev.rondo.cluster.data.vectorclock.ClockPruning;
 import dev.rondo.cluster.data.vectorclock.Deletions;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.server.metadata.Metadata;
@@ -32,7 +33,8 @@ final class SingleNodeRun {
     SimThreads threads = new SimThreads(scheduler, aside::nowNanos, aside.newRandom());
     InstantSource time = member.machine.wallClock();
     DiskStore opened = member.disk.open(time, threads);
-    Replica replica = new Replica(opened, time, new HybridClock(time), Deletions.PURGE);
+    Replica replica =
+        new Replica(opened, time, new HybridClock(time), Deletions.PURGE, ClockPruning.DEFAULT);
     if (wasFlushed) {
       new StoreProbe(opened, threads).flush(replica.nextHybridTime());
     }

@@ -12,18 +12,16 @@ final class ClientDelay {
   /** A request passes up to five event loops, and has 10 ms. */
   static final long LATE_NANOS = 2_000_000;
 
-  private final List<Probe> probes;
+  private final List<QueueProbe> probes;
   private final LongSupplier requests;
-  private final LongSupplier nanoClock;
   private long requestsSeen;
 
   /**
    * @param requests counts the requests of clients
    */
   ClientDelay(List<? extends Executor> eventLoops, LongSupplier requests, LongSupplier nanoClock) {
-    this.probes = eventLoops.stream().map(Probe::new).toList();
+    this.probes = eventLoops.stream().map(loop -> new QueueProbe(loop, nanoClock)).toList();
     this.requests = requests;
-    this.nanoClock = nanoClock;
   }
 
   /** The number of requests since the last call. */
@@ -36,7 +34,7 @@ final class ClientDelay {
   /** Sends the next probes, and returns whether one of the previous ones was late. */
   boolean probe(long nowNanos) {
     boolean isLate = false;
-    for (Probe probe : probes) {
+    for (QueueProbe probe : probes) {
       isLate |= probe.next(nowNanos) > LATE_NANOS;
     }
     return isLate;
@@ -44,32 +42,6 @@ final class ClientDelay {
 
   /** Whether a probe that was sent before a time has not run yet. */
   boolean isWaitingSince(long nanos) {
-    return probes.stream()
-        .anyMatch(probe -> probe.waitedNanos == Probe.IN_FLIGHT && probe.sentNanos - nanos < 0);
-  }
-
-  /** An event loop has at most one probe at a time. */
-  private final class Probe {
-    private static final long IN_FLIGHT = -1;
-
-    private final Executor loop;
-    private long sentNanos;
-    private volatile long waitedNanos;
-
-    Probe(Executor loop) {
-      this.loop = loop;
-    }
-
-    /** Returns how long the previous probe has waited. */
-    long next(long nowNanos) {
-      long waited = waitedNanos;
-      if (waited == IN_FLIGHT) {
-        return nowNanos - sentNanos;
-      }
-      sentNanos = nowNanos;
-      waitedNanos = IN_FLIGHT;
-      loop.execute(() -> waitedNanos = nanoClock.getAsLong() - nowNanos);
-      return waited;
-    }
+    return probes.stream().anyMatch(probe -> probe.isWaitingSince(nanos));
   }
 }

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.compression.DictionaryDirectory;
 import dev.rondo.storage.compression.DictionaryFiles;
+import dev.rondo.storage.files.Directories;
 import dev.rondo.storage.files.DurableFiles;
 import dev.rondo.storage.files.Inventory;
 import dev.rondo.storage.log.LogFile;
@@ -22,7 +23,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,14 +68,10 @@ public final class BodyDirectory implements BodyFiles {
   @Override
   public Map<Long, Long> list() throws IOException {
     Map<Long, Long> lengths = new HashMap<>();
-    if (Files.isDirectory(directory)) {
-      try (Stream<Path> all = Files.list(directory)) {
-        for (Path file : all.toList()) {
-          String name = file.getFileName().toString();
-          if (name.matches("[0-7][0-9a-f]{15}\\" + ENDING)) {
-            lengths.put(HexFormat.fromHexDigitsToLong(name, 0, 16), Files.size(file));
-          }
-        }
+    for (Path file : Directories.list(directory)) {
+      String name = file.getFileName().toString();
+      if (name.matches("[0-7][0-9a-f]{15}\\" + ENDING)) {
+        lengths.put(HexFormat.fromHexDigitsToLong(name, 0, 16), Files.size(file));
       }
     }
     return lengths;

@@ -2,13 +2,13 @@ package dev.rondo.storage.bodies;
 
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.ByteCursor;
+import dev.rondo.storage.bytes.Hashes;
 import dev.rondo.storage.bytes.Varint;
 import dev.rondo.storage.compression.CompressedBody;
 import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.BodyCodec;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.log.LogFrame;
 import java.nio.BufferUnderflowException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +33,7 @@ public record BodyRecord(Key key, byte[] bytes, int bodyStart) {
 
   /** What a record has before its body. */
   public static int headerBytes(Key key) {
-    return CHECKSUM_BYTES + 2 + Varint.sizeOf(key.bytes().length) + key.bytes().length;
+    return CHECKSUM_BYTES + 2 + Varint.sizeWithLength(key.bytes());
   }
 
   /** The length of a key's logged body without compression. */
@@ -101,8 +101,7 @@ public record BodyRecord(Key key, byte[] bytes, int bodyStart) {
       } else {
         BodyCodec.skip(from);
       }
-      boolean isIntact =
-          checksum == LogFrame.checksum(from.array(), start, from.position() - start);
+      boolean isIntact = checksum == Hashes.crc32c(from.array(), start, from.position() - start);
       return isIntact && version == VERSION ? new Key(database, key) : null;
     } catch (BufferUnderflowException | StoreException malformed) {
       return null;
@@ -116,7 +115,7 @@ public record BodyRecord(Key key, byte[] bytes, int bodyStart) {
   }
 
   private static int checksum(byte[] bytes, int end) {
-    return LogFrame.checksum(bytes, CHECKSUM_BYTES, end - CHECKSUM_BYTES);
+    return Hashes.crc32c(bytes, CHECKSUM_BYTES, end - CHECKSUM_BYTES);
   }
 
   /** What a head says about this record, if it is at a position. */

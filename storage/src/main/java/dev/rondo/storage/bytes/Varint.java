@@ -121,6 +121,17 @@ public final class Varint {
     return (int) count;
   }
 
+  /** How many bytes {@link #writeBytes} writes. */
+  public static int sizeWithLength(byte[] bytes) {
+    return sizeOf(bytes.length) + bytes.length;
+  }
+
+  /** Writes the length of an array, and its bytes. */
+  public static void writeBytes(byte[] bytes, ByteCursor into) {
+    write(bytes.length, into);
+    into.put(bytes);
+  }
+
   /** Reads a length, and a copy of so many bytes. */
   public static byte[] readBytes(ByteCursor from) {
     return from.getBytes(readCount(from, 1));

@@ -169,13 +169,12 @@ public final class LogCodec {
   }
 
   private static int sizeOfKey(Key key) {
-    return 2 + Varint.sizeOf(key.bytes().length) + key.bytes().length;
+    return 2 + Varint.sizeWithLength(key.bytes());
   }
 
   private static void encodeKey(byte kind, Key key, ByteCursor into) {
     into.put(kind).put((byte) key.database());
-    Varint.write(key.bytes().length, into);
-    into.put(key.bytes());
+    Varint.writeBytes(key.bytes(), into);
   }
 
   /** Writes a database's counts as they are after the frame's changes. */

@@ -2,7 +2,6 @@ package dev.rondo.storage.commit;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.StoreException;
-import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +18,6 @@ public final class LogSyncer {
   private static final Logger LOG = LoggerFactory.getLogger(LogSyncer.class);
 
   private final BatchSink sink;
-  private final InstantSource clock;
   private final Object lock = new Object();
 
   @GuardedBy("lock")
@@ -31,14 +29,11 @@ public final class LogSyncer {
   @GuardedBy("lock")
   private long synced;
 
-  private volatile long lastSyncMillis;
-
   /** A task that waits for a batch to be on the disk. */
   private record Waiting(long batch, Runnable task) {}
 
-  public LogSyncer(BatchSink sink, InstantSource clock) {
+  public LogSyncer(BatchSink sink) {
     this.sink = sink;
-    this.clock = clock;
   }
 
   /**
@@ -52,7 +47,7 @@ public final class LogSyncer {
       batch = ++written;
     }
     if (forced) {
-      reached(batch, clock.millis());
+      reached(batch);
     }
   }
 
@@ -62,12 +57,10 @@ public final class LogSyncer {
    * @param failed receives the failure, after which written batches may be lost
    */
   public void sync(Consumer<StoreException> failed) {
-    long begin = clock.millis();
     long batch;
     synchronized (lock) {
       batch = written;
       if (batch == synced) {
-        lastSyncMillis = begin;
         return;
       }
     }
@@ -77,14 +70,13 @@ public final class LogSyncer {
       failed.accept(e);
       return;
     }
-    reached(batch, begin);
+    reached(batch);
   }
 
-  private void reached(long batch, long nowMillis) {
+  private void reached(long batch) {
     List<Waiting> done = new ArrayList<>();
     synchronized (lock) {
       synced = Math.max(synced, batch);
-      lastSyncMillis = nowMillis;
       while (!waiting.isEmpty() && waiting.element().batch() <= synced) {
         done.add(waiting.remove());
       }
@@ -120,10 +112,5 @@ public final class LogSyncer {
       }
     }
     task.run();
-  }
-
-  /** When the log was last fsynced, milliseconds since 1970; 0 for never. */
-  public long lastSyncMillis() {
-    return lastSyncMillis;
   }
 }

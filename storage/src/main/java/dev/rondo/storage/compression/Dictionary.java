@@ -3,7 +3,7 @@ package dev.rondo.storage.compression;
 import com.github.luben.zstd.ZstdDictCompress;
 import com.github.luben.zstd.ZstdDictDecompress;
 import dev.rondo.storage.bytes.ByteCursor;
-import dev.rondo.storage.log.LogFrame;
+import dev.rondo.storage.bytes.Hashes;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +43,7 @@ final class Dictionary implements AutoCloseable {
     } finally {
       context.release();
     }
-    int checksum = LogFrame.checksum(plain.array(), plain.position(), length);
+    int checksum = Hashes.crc32c(plain.array(), plain.position(), length);
     CompressedBody body = new CompressedBody(id, length, checksum, ByteCursor.wrap(frame));
     return body.size() <= MAX_SHARE * length ? body.encode() : null;
   }
@@ -54,7 +54,7 @@ final class Dictionary implements AutoCloseable {
     try {
       return !isClosed
           && context.decompress(forReads, body.frame(), into, body.plainBytes())
-          && LogFrame.checksum(into, 0, body.plainBytes()) == body.checksum();
+          && Hashes.crc32c(into, 0, body.plainBytes()) == body.checksum();
     } finally {
       context.release();
     }

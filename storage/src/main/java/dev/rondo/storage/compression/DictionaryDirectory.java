@@ -1,9 +1,10 @@
 package dev.rondo.storage.compression;
 
 import dev.rondo.storage.bytes.ByteCursor;
+import dev.rondo.storage.bytes.Hashes;
+import dev.rondo.storage.files.Directories;
 import dev.rondo.storage.files.DurableFiles;
 import dev.rondo.storage.files.Inventory;
-import dev.rondo.storage.log.LogFrame;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileSystemException;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,12 +57,7 @@ public final class DictionaryDirectory implements DictionaryFiles {
   }
 
   private List<Path> files() throws IOException {
-    if (!Files.isDirectory(directory)) {
-      return List.of();
-    }
-    try (Stream<Path> all = Files.list(directory)) {
-      return all.sorted().toList();
-    }
+    return Directories.list(directory);
   }
 
   @Override
@@ -135,7 +130,7 @@ public final class DictionaryDirectory implements DictionaryFiles {
   private static byte[] encode(int id, byte[] content) {
     ByteCursor into = ByteCursor.allocate(HEADER_BYTES + content.length);
     byte[] bytes = into.position(Integer.BYTES).put(VERSION).putInt(id).put(content).array();
-    return into.putInt(0, LogFrame.checksum(bytes, Integer.BYTES, bytes.length - Integer.BYTES))
+    return into.putInt(0, Hashes.crc32c(bytes, Integer.BYTES, bytes.length - Integer.BYTES))
         .array();
   }
 

@@ -194,7 +194,6 @@ final class BackgroundWork {
         commits.committedRows(),
         parts.open.size(),
         parts.backpressure.parkedEver(),
-        parts.syncer.lastSyncMillis(),
         isWritable(),
         parts.learner.stats());
   }

@@ -81,12 +81,6 @@ public final class DiskStore implements Store {
     this.background = new BackgroundWork(parts);
   }
 
-  /** Opens a store without extensions. */
-  public static DiskStore open(
-      StoreSettings settings, InstantSource clock, RandomGenerator random) {
-    return open(settings, clock, random, ExpiryRules.NONE, OnLoss.REFUSE);
-  }
-
   /**
    * Opens the store in a directory, or creates it.
    *

@@ -1,9 +1,9 @@
 package dev.rondo.storage.engine;
 
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.Hashes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 
 /**
  * A bounded list of the most recently used rows, and its encoding in the file {@code RECENT}
@@ -81,8 +81,6 @@ final class RecentRows {
   }
 
   private static int checksum(byte[] file) {
-    CRC32C crc = new CRC32C();
-    crc.update(file, 0, file.length - Integer.BYTES);
-    return (int) crc.getValue();
+    return Hashes.crc32c(file, 0, file.length - Integer.BYTES);
   }
 }

@@ -175,7 +175,7 @@ final class StoreParts implements CommitQueue.Outcomes, AutoCloseable {
 
     BatchSink sink = aroundSink.apply(new LogSink(log, bodies));
     commits = new CommitQueue(open, sink, settings.fsync(), this, threads);
-    syncer = new LogSyncer(sink, clock);
+    syncer = new LogSyncer(sink);
     backpressure = new Backpressure(this::isBehind, threads);
 
     TableLimits limits = resources.limits().table();

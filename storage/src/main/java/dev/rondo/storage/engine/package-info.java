@@ -24,10 +24,10 @@
  * the body log or the latches of the memory. No thread waits for a commit while it holds a key
  * lock.
  *
- * <p>In this module it may use {@code background}, {@code bodies}, {@code change}, {@code commit},
- * {@code compression}, {@code counts}, {@code entry}, {@code expiry}, {@code files}, {@code hints},
- * {@code key}, {@code log}, {@code memory}, {@code pages}, {@code rows}, {@code store}, {@code
- * table}, {@code threads}, {@code tree} and {@code writebehind}.
+ * <p>In this module it may use {@code background}, {@code bodies}, {@code bytes}, {@code change},
+ * {@code commit}, {@code compression}, {@code counts}, {@code entry}, {@code expiry}, {@code
+ * files}, {@code hints}, {@code key}, {@code log}, {@code memory}, {@code pages}, {@code rows},
+ * {@code store}, {@code table}, {@code threads}, {@code tree} and {@code writebehind}.
  */
 @NullMarked
 package dev.rondo.storage.engine;

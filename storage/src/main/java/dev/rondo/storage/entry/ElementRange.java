@@ -24,11 +24,10 @@ public record ElementRange(byte[] from, byte[] to, long digest, @Nullable Elemen
 
   /** How many bytes it takes when it is encoded. */
   public int sizeBytes() {
-    return sizeOf(from) + sizeOf(to) + 1 + (elements == null ? Long.BYTES : elements.sizeBytes());
-  }
-
-  private static int sizeOf(byte[] bytes) {
-    return Varint.sizeOf(bytes.length) + bytes.length;
+    return Varint.sizeWithLength(from)
+        + Varint.sizeWithLength(to)
+        + 1
+        + (elements == null ? Long.BYTES : elements.sizeBytes());
   }
 
   /** Encodes ranges as {@code cluster/PROTOCOL.md} specifies. */
@@ -41,18 +40,13 @@ public record ElementRange(byte[] from, byte[] to, long digest, @Nullable Elemen
   }
 
   private void write(ByteCursor into) {
-    write(from, into);
-    write(to, into);
+    Varint.writeBytes(from, into);
+    Varint.writeBytes(to, into);
     if (elements == null) {
       into.put((byte) 0).putLong(digest);
     } else {
       elements.encode(into.put((byte) 1));
     }
-  }
-
-  private static void write(byte[] bytes, ByteCursor into) {
-    Varint.write(bytes.length, into);
-    into.put(bytes);
   }
 
   /**

@@ -55,7 +55,7 @@ public final class EntryDeltaCodec {
     int size = 0;
     for (var change : changed) {
       int element = sizeOf(change.getValue());
-      size += Varint.sizeOf(change.getKey().length) + change.getKey().length;
+      size += Varint.sizeWithLength(change.getKey());
       size += Varint.sizeOf(element) + element;
     }
     return size;
@@ -78,8 +78,7 @@ public final class EntryDeltaCodec {
   }
 
   static void encodeElement(byte[] key, SingleElement element, ByteCursor into) {
-    Varint.write(key.length, into);
-    into.put(key);
+    Varint.writeBytes(key, into);
     Varint.write(sizeOf(element), into);
     if (!element.isEmpty()) {
       StoredElement.encode(element, into);

@@ -258,21 +258,17 @@ public final class ExpirySweeper {
       return null;
     }
     // a stale row is read again before the lock is taken, because that may need the disk
-    Loaded loaded = isCurrent(read) ? read : find(physical, now);
+    Loaded loaded = read.isCurrent(locks) ? read : find(physical, now);
     int stripe = StripedLocks.stripeOf(physical);
     locks.lock(stripe);
     try {
-      if (!isCurrent(loaded)) {
+      if (!loaded.isCurrent(locks)) {
         loaded = find(physical, now);
       }
       return sweepLocked(physical, loaded.row(), indexedAt, now);
     } finally {
       locks.unlock(stripe);
     }
-  }
-
-  private boolean isCurrent(Loaded loaded) {
-    return loaded.stripeVersion() == locks.version(StripedLocks.stripeOf(loaded.key()));
   }
 
   /** A row's version is enough, unless the row has to be written again with its contents. */

@@ -11,6 +11,16 @@ import java.util.stream.Stream;
 public final class Directories {
   private Directories() {}
 
+  /** The entries of a directory, sorted by name; none if it does not exist. */
+  public static List<Path> list(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return List.of();
+    }
+    try (Stream<Path> all = Files.list(directory)) {
+      return all.sorted().toList();
+    }
+  }
+
   /** Deletes a directory with its contents, if it exists. */
   public static void delete(Path root) throws IOException {
     if (!Files.exists(root)) {

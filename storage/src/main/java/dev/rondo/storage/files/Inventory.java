@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -93,14 +92,10 @@ public final class Inventory {
 
   /** The listed files that do not exist, ascending. */
   public List<Path> missing() throws IOException {
-    if (!Files.isDirectory(markers)) {
-      return List.of();
-    }
-    try (Stream<Path> all = Files.list(markers)) {
-      return all.map(marker -> root.resolve(marker.getFileName().toString().replace('+', '/')))
-          .filter(file -> file.normalize().startsWith(root.normalize()) && Files.notExists(file))
-          .sorted()
-          .toList();
-    }
+    return Directories.list(markers).stream()
+        .map(marker -> root.resolve(marker.getFileName().toString().replace('+', '/')))
+        .filter(file -> file.normalize().startsWith(root.normalize()) && Files.notExists(file))
+        .sorted()
+        .toList();
   }
 }

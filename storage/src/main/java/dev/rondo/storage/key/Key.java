@@ -1,8 +1,7 @@
 package dev.rondo.storage.key;
 
+import dev.rondo.storage.bytes.Hashes;
 import dev.rondo.storage.bytes.Murmur3;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HexFormat;
@@ -135,13 +134,8 @@ public final class Key {
 
   /** Identifies a key without revealing it: the beginning of its SHA-256. */
   public static String digest(byte[] bytes) {
-    try {
-      return "sha256:"
-          + HexFormat.of()
-              .formatHex(MessageDigest.getInstance("SHA-256").digest(bytes), 0, DIGEST_BYTES);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
+    return "sha256:"
+        + HexFormat.of().formatHex(Hashes.digest("SHA-256").digest(bytes), 0, DIGEST_BYTES);
   }
 
   /**

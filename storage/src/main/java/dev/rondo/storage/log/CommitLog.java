@@ -2,6 +2,8 @@ package dev.rondo.storage.log;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.StoreException;
+import dev.rondo.storage.bytes.Hashes;
+import dev.rondo.storage.files.Directories;
 import dev.rondo.storage.files.DurableFiles;
 import dev.rondo.storage.files.Inventory;
 import java.io.IOException;
@@ -12,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -132,16 +133,12 @@ public final class CommitLog implements Log {
 
   /** The positions at which the files of a directory begin, ascending. */
   static List<Long> positions(Path directory) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      return List.of();
-    }
-    try (Stream<Path> all = Files.list(directory)) {
-      return all.map(path -> path.getFileName().toString())
-          .filter(name -> name.matches("[0-9a-f]{16}\\" + ENDING))
-          .map(name -> Long.parseLong(name.substring(0, 16), 16))
-          .sorted()
-          .toList();
-    }
+    return Directories.list(directory).stream()
+        .map(path -> path.getFileName().toString())
+        .filter(name -> name.matches("[0-9a-f]{16}\\" + ENDING))
+        .map(name -> Long.parseLong(name.substring(0, 16), 16))
+        .sorted()
+        .toList();
   }
 
   @Override
@@ -286,7 +283,7 @@ public final class CommitLog implements Log {
   static byte[] header(long position, long forced) {
     ByteBuffer header = ByteBuffer.allocate(FILE_HEADER_BYTES);
     header.putInt(MAGIC).put(VERSION).putLong(position).putLong(forced);
-    header.putInt(LogFrame.checksum(header.array(), 0, header.position()));
+    header.putInt(Hashes.crc32c(header.array(), 0, header.position()));
     return header.array();
   }
 

@@ -33,11 +33,6 @@ public interface Log extends AutoCloseable {
    */
   long roll();
 
-  /** Waits until everything appended before this call is on the disk. */
-  default void force() {
-    force(end());
-  }
-
   /**
    * Waits until the log is on the disk up to a position, the end of a frame. Later frames do not
    * count as fsynced.

@@ -1,8 +1,8 @@
 package dev.rondo.storage.log;
 
 import dev.rondo.storage.bytes.ByteCursor;
+import dev.rondo.storage.bytes.Hashes;
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 
 /**
  * A reusable buffer in which one frame of the log is built: header, contents and checksum. For one
@@ -80,18 +80,11 @@ public sealed class LogFrame permits PartedFrame {
   byte[] complete(long forced) {
     int end = room(0).position();
     putHeader(bytes.duplicate().clear(), end - HEADER_BYTES, forced);
-    bytes.putInt(end, checksum(bytes.array(), 0, end));
+    bytes.putInt(end, Hashes.crc32c(bytes.array(), 0, end));
     return bytes.array();
   }
 
   static void putHeader(ByteCursor into, int contentBytes, long forced) {
     into.putInt(MARKER).putInt(contentBytes).putLong(forced);
-  }
-
-  /** The CRC-32C of a part of an array. */
-  public static int checksum(byte[] bytes, int from, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, from, length);
-    return (int) crc.getValue();
   }
 }

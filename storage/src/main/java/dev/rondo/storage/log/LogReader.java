@@ -2,6 +2,7 @@ package dev.rondo.storage.log;
 
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.ByteCursor;
+import dev.rondo.storage.bytes.Hashes;
 import dev.rondo.storage.files.DurableFiles;
 import dev.rondo.storage.files.Inventory;
 import java.io.BufferedInputStream;
@@ -132,7 +133,7 @@ public final class LogReader {
         byte[] frame = new byte[LogFrame.HEADER_BYTES + length];
         System.arraycopy(header, 0, frame, 0, header.length);
         in.readFully(frame, header.length, length);
-        if (in.readInt() != LogFrame.checksum(frame, 0, frame.length)) {
+        if (in.readInt() != Hashes.crc32c(frame, 0, frame.length)) {
           return good;
         }
         ByteCursor contents = ByteCursor.wrap(frame, header.length, length);
@@ -156,7 +157,7 @@ public final class LogReader {
     byte version = header.get();
     long begin = header.getLong();
     header.getLong();
-    boolean isWhole = header.getInt() == LogFrame.checksum(bytes, 0, bytes.length - 4);
+    boolean isWhole = header.getInt() == Hashes.crc32c(bytes, 0, bytes.length - 4);
     if (isWhole && magic == CommitLog.MAGIC && version != CommitLog.VERSION) {
       throw StoreException.corrupt(
           "the log is of version " + version + ", this program knows version " + CommitLog.VERSION);
@@ -209,8 +210,7 @@ public final class LogReader {
     int size = CommitLog.FILE_HEADER_BYTES;
     boolean isWhole =
         part.remaining() >= size
-            && part.getInt(size - 4)
-                == LogFrame.checksum(part.array(), part.arrayOffset(), size - 4);
+            && part.getInt(size - 4) == Hashes.crc32c(part.array(), part.arrayOffset(), size - 4);
     return isWhole && part.getInt(0) == CommitLog.MAGIC ? part.getLong(4 + 1 + 8) : 0;
   }
 
@@ -227,7 +227,7 @@ public final class LogReader {
     int end = LogFrame.HEADER_BYTES + length;
     ByteBuffer frame = read(channel, at, end + LogFrame.CHECKSUM_BYTES);
     return frame.remaining() == end + LogFrame.CHECKSUM_BYTES
-        && frame.getInt(end) == LogFrame.checksum(frame.array(), frame.arrayOffset(), end);
+        && frame.getInt(end) == Hashes.crc32c(frame.array(), frame.arrayOffset(), end);
   }
 
   private void damaged(long position, String what) {

@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 public final class BodyMover {
   /** Decides how a moved body is stored. It runs under the lock of the body's key. */
   public interface Recoder {
-    Recoder COPY = (_, _) -> null;
-
     /** The body's new stored form; null if it is to be copied as it is. */
     byte @Nullable [] recode(BodyRecord record, Body body);
   }

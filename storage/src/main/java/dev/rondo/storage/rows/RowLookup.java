@@ -50,7 +50,12 @@ public final class RowLookup {
    * @param key the physical key that was read; if its database got another id before the version
    *     was taken, this row is stale
    */
-  public record Loaded(Key key, StoredRow row, long stripeVersion) {}
+  public record Loaded(Key key, StoredRow row, long stripeVersion) {
+    /** Whether no row of its stripe has changed since it was read. */
+    public boolean isCurrent(StripedLocks locks) {
+      return stripeVersion == locks.version(StripedLocks.stripeOf(key));
+    }
+  }
 
   private long version(Key physical) {
     return locks.version(StripedLocks.stripeOf(physical));

@@ -133,7 +133,7 @@ public final class RowOperations {
       StoreTransaction.Held held = pages.hold(physical, loaded.row());
       if (map == databases.current()
           && !StripedLocks.isChanging(loaded.stripeVersion())
-          && (!TreePages.needsPages(loaded.row()) || isUnchanged(loaded))) {
+          && (!TreePages.needsPages(loaded.row()) || loaded.isCurrent(locks))) {
         return held;
       }
       held.close();
@@ -152,14 +152,10 @@ public final class RowOperations {
     }
     try (StoreTransaction.Held held = pages.hold(loaded.key(), loaded.row())) {
       Entry entry = held.entry();
-      if (entry != null && isUnchanged(loaded) && map == databases.current()) {
+      if (entry != null && loaded.isCurrent(locks) && map == databases.current()) {
         reader.accept(entry);
       }
     }
-  }
-
-  private boolean isUnchanged(Loaded loaded) {
-    return loaded.stripeVersion() == locks.version(StripedLocks.stripeOf(loaded.key()));
   }
 
   /**
@@ -241,7 +237,7 @@ public final class RowOperations {
    */
   private void readPages(Loaded loaded, Mutation<?> mutation) {
     try (StoreTransaction.Held held = pages.hold(loaded.key(), loaded.row())) {
-      if (isUnchanged(loaded)) {
+      if (loaded.isCurrent(locks)) {
         var _ = mutation.apply(held.entry());
       }
     } catch (RuntimeException refused) {
@@ -338,9 +334,7 @@ public final class RowOperations {
       @Nullable Loaded loaded,
       boolean diskUnderLock,
       boolean borrows) {
-    if (loaded != null
-        && loaded.key().equals(physical)
-        && loaded.stripeVersion() == locks.version(StripedLocks.stripeOf(physical))) {
+    if (loaded != null && loaded.key().equals(physical) && loaded.isCurrent(locks)) {
       return loaded.row();
     }
     return diskUnderLock
@@ -413,7 +407,7 @@ public final class RowOperations {
       List<Key> keys, List<Loaded> loaded, Map<Key, StoredRow> base, boolean diskUnderLock) {
     for (int i = 0; i < keys.size(); i++) {
       Key physical = databases.physical(keys.get(i));
-      if (!loaded.get(i).key().equals(physical) || !isUnchanged(loaded.get(i))) {
+      if (!loaded.get(i).key().equals(physical) || !loaded.get(i).isCurrent(locks)) {
         StoredRow row = rowUnderLock(physical, true, null, diskUnderLock, false);
         if (row == null) {
           return false;

@@ -15,8 +15,6 @@ public interface Compression {
    */
   record Stats(
       double ratio, long savedBytes, int dictionaries, int currentDictionary, boolean isRewriting) {
-    public static final Stats NONE = new Stats(1, 0, 0, 0, false);
-
     /**
      * The ratio for all data of the store, given its plain size. It is at most that of the body
      * log, whose saved bytes include flushed values.

@@ -39,8 +39,7 @@ public final class HintCodec {
   public static byte[] encode(Key key, byte @Nullable [] row) {
     ByteCursor into = ByteCursor.allocate(Math.toIntExact(sizeOfValue(key, row)));
     into.put((byte) VERSION).put((byte) key.database());
-    Varint.write(key.bytes().length, into);
-    into.put(key.bytes());
+    Varint.writeBytes(key.bytes(), into);
     if (row != null) {
       into.put(row);
     }

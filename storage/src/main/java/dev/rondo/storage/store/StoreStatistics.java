@@ -18,7 +18,6 @@ package dev.rondo.storage.store;
  * @param committedRows row changes written, since start
  * @param pendingRows row changes applied and not yet committed
  * @param stalledCommits changes that had to wait for the disk or a checkpoint, since start
- * @param lastSyncMillis when the log was last fsynced, milliseconds since 1970, 0 for never
  * @param writable false after the disk failed, and while it is too full or hangs
  */
 public record StoreStatistics(
@@ -37,7 +36,6 @@ public record StoreStatistics(
     long committedRows,
     long pendingRows,
     long stalledCommits,
-    long lastSyncMillis,
     boolean writable,
     Compression.Stats compression) {
   /** The share of the reads that were answered from memory; 1 before the first. */

@@ -96,11 +96,6 @@ public interface StoreTransaction<T extends @Nullable Object> {
       return false;
     }
 
-    /** Empties a database; only in an exclusive transaction. */
-    default void flush(int database) {
-      flush(database, 0);
-    }
-
     /**
      * Empties a database and stores the event up to which it is flushed, unless it was already
      * flushed up to that event or a later one; only in an exclusive transaction.

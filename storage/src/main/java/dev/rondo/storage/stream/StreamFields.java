@@ -29,13 +29,12 @@ public final class StreamFields {
     int pairs = fieldsAndValues.size() / 2;
     int bytes = Varint.sizeOf(pairs);
     for (byte[] part : fieldsAndValues) {
-      bytes += Varint.sizeOf(part.length) + part.length;
+      bytes += Varint.sizeWithLength(part);
     }
     ByteCursor into = ByteCursor.allocate(bytes);
     Varint.write(pairs, into);
     for (byte[] part : fieldsAndValues) {
-      Varint.write(part.length, into);
-      into.put(part);
+      Varint.writeBytes(part, into);
     }
     return into.array();
   }

@@ -73,7 +73,7 @@ public final class StreamKeys {
 
   /** The name in a consumer's key. */
   public static byte[] consumerName(byte[] key, byte[] group) {
-    return Arrays.copyOfRange(key, 1 + sizeOf(group), key.length);
+    return Arrays.copyOfRange(key, 1 + Varint.sizeWithLength(group), key.length);
   }
 
   /** A pending entry of a group. */
@@ -94,8 +94,9 @@ public final class StreamKeys {
   /** The key prefix of all pending entries of a consumer. */
   public static byte[] owned(byte[] group, byte[] consumer) {
     byte[] ofGroup = owned(group);
-    ByteCursor key = ByteCursor.allocate(ofGroup.length + sizeOf(consumer)).put(ofGroup);
-    putNamed(consumer, key);
+    ByteCursor key =
+        ByteCursor.allocate(ofGroup.length + Varint.sizeWithLength(consumer)).put(ofGroup);
+    Varint.writeBytes(consumer, key);
     return key.array();
   }
 
@@ -129,18 +130,9 @@ public final class StreamKeys {
   }
 
   private static byte[] prefix(byte kind, byte[] group) {
-    ByteCursor key = ByteCursor.allocate(1 + sizeOf(group)).put(kind);
-    putNamed(group, key);
+    ByteCursor key = ByteCursor.allocate(1 + Varint.sizeWithLength(group)).put(kind);
+    Varint.writeBytes(group, key);
     return key.array();
-  }
-
-  private static int sizeOf(byte[] name) {
-    return Varint.sizeOf(name.length) + name.length;
-  }
-
-  private static void putNamed(byte[] name, ByteCursor into) {
-    Varint.write(name.length, into);
-    into.put(name);
   }
 
   private static byte[] withId(byte[] prefix, StreamId id) {

@@ -1,5 +1,6 @@
 package dev.rondo.storage.table;
 
+import dev.rondo.storage.files.Directories;
 import dev.rondo.storage.files.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -8,7 +9,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** What this module knows about the files in RocksDB's directory. */
 public final class TableFiles {
@@ -61,13 +61,9 @@ public final class TableFiles {
   }
 
   private static List<String> named(Path directory, String pattern) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      return List.of();
-    }
-    try (Stream<Path> all = Files.list(directory)) {
-      return all.map(file -> file.getFileName().toString())
-          .filter(name -> name.matches(pattern))
-          .toList();
-    }
+    return Directories.list(directory).stream()
+        .map(file -> file.getFileName().toString())
+        .filter(name -> name.matches(pattern))
+        .toList();
   }
 }

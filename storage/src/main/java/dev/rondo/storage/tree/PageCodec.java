@@ -99,14 +99,14 @@ public final class PageCodec {
   }
 
   static int sizeOfRef(PageRef ref) {
-    return sizeOf(ref.firstKey()) + Long.BYTES + ref.summary().sizeBytes();
+    return Varint.sizeWithLength(ref.firstKey()) + Long.BYTES + ref.summary().sizeBytes();
   }
 
   static void encodeRef(PageRef ref, ByteCursor into) {
     if (!ref.isStored()) {
       throw new IllegalStateException("a page that is referred to has no id yet");
     }
-    encode(ref.firstKey(), into);
+    Varint.writeBytes(ref.firstKey(), into);
     into.putLong(ref.id());
     ref.summary().encode(into);
   }
@@ -115,14 +115,5 @@ public final class PageCodec {
     byte[] firstKey = Varint.readBytes(from);
     long id = from.getLong();
     return new PageRef(firstKey, Summary.decode(from), id);
-  }
-
-  private static int sizeOf(byte[] bytes) {
-    return Varint.sizeOf(bytes.length) + bytes.length;
-  }
-
-  private static void encode(byte[] bytes, ByteCursor into) {
-    Varint.write(bytes.length, into);
-    into.put(bytes);
   }
 }

@@ -35,15 +35,6 @@ public record GenerationNotes(
     return of(other, deleted, lapsed, VectorClock.EMPTY);
   }
 
-  /** Each deletion raises the note, so a lower one shows that a version has not seen it. */
-  public GenerationNotes withDeleted(long generation) {
-    return of(history, Math.max(deleted + 1, generation), lapsed, firmWrites);
-  }
-
-  public GenerationNotes withLapsed(long generation) {
-    return of(history, deleted, Math.max(lapsed, generation), firmWrites);
-  }
-
   /** The name of a generation that begins at a time; it is higher than those that have ended. */
   public long next(long millis) {
     return Math.max(millis, Math.max(deleted, lapsed) + 1);
@@ -56,11 +47,6 @@ public record GenerationNotes(
         && (history == null
             ? other.history == null
             : other.history != null && history.agreesWith(other.history));
-  }
-
-  /** Notes an actor's last firm write, which may be 0 for none. */
-  public GenerationNotes withFirmWrite(long actor, long counter) {
-    return of(history, deleted, lapsed, firmWrites.with(hashOf(actor), counter + 1));
   }
 
   /** The history, or one with only the firm writes. Without a note, all of an actor's are firm. */
@@ -92,7 +78,7 @@ public record GenerationNotes(
   }
 
   /** From 1, and below 2^31 - 2; fixed by the on-disk format. */
-  private static long hashOf(long actor) {
+  static long hashOf(long actor) {
     return 1L + Math.floorMod(SplitMix.mix(actor), Integer.MAX_VALUE - 2);
   }
 }

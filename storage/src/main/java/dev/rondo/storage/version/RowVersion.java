@@ -76,11 +76,6 @@ public final class RowVersion {
     return new RowVersion(clock, List.of(), 0, 0, UndoNotes.NONE, GenerationNotes.NONE, clock);
   }
 
-  /** The version that has these {@link #counters}, and no {@link CausalHistory}. */
-  public static RowVersion ofCounters(VectorClock counters) {
-    return ReservedIds.unpack(counters.with(ReservedIds.HAS_HISTORY, 0), null);
-  }
-
   public VectorClock clock() {
     return clock;
   }
@@ -256,11 +251,6 @@ public final class RowVersion {
             ? notesOf(actor).withLastChange(changes().get(actor)).addedTo(ballotNotes)
             : ballotNotes;
     return with(clock.advance(actor, counter), notes, 0);
-  }
-
-  /** The version after a write-back that sets the write intent, or removes it for null. */
-  public RowVersion withIntent(long lease, long ballot, @Nullable WriteIntent intent) {
-    return withIntent(lease, ballot, intent, region -> region == LeaseActors.regionOf(lease));
   }
 
   /**

@@ -174,11 +174,6 @@ public final class VectorClock {
     return counterOf(dot.actor()) >= dot.counter();
   }
 
-  /** This clock with the next write of an actor. */
-  public VectorClock increment(long actor) {
-    return advance(actor, counterOf(actor) + 1);
-  }
-
   /**
    * This clock with a later write of an actor.
    *
@@ -262,11 +257,6 @@ public final class VectorClock {
       j += theirs ? 1 : 0;
     }
     return ofPairs(merged, size);
-  }
-
-  /** The relation of this clock to another one. */
-  public Order compare(VectorClock other) {
-    return Order.of(covers(other), other.covers(this));
   }
 
   /** Whether this clock has seen or superseded every write that the other has. */

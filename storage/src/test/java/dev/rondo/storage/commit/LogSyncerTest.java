@@ -2,7 +2,6 @@ package dev.rondo.storage.commit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.storage.ManualClock;
 import dev.rondo.storage.StoreException;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,8 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class LogSyncerTest {
   private final ControlledSink sink = new ControlledSink();
-  private final ManualClock clock = new ManualClock(1000);
-  private final LogSyncer syncer = new LogSyncer(sink, clock);
+  private final LogSyncer syncer = new LogSyncer(sink);
   private final List<StoreException> failures = new ArrayList<>();
 
   @Test
@@ -21,11 +19,9 @@ class LogSyncerTest {
     assertThat(sink.syncs).hasValue(0);
     syncer.written(false);
     assertThat(syncer.isSynced()).isFalse();
-    clock.advance(5);
     syncer.sync(failures::add);
     assertThat(sink.syncs).hasValue(1);
     assertThat(syncer.isSynced()).isTrue();
-    assertThat(syncer.lastSyncMillis()).isEqualTo(1005);
     syncer.sync(failures::add);
     assertThat(sink.syncs).hasValue(1);
   }

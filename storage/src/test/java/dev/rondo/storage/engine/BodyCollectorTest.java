@@ -475,7 +475,7 @@ class BodyCollectorTest {
             parts.locks, parts.open, parts.bodies, parts.memory, parts.databases, parts.unreadable);
     BodyMover mover = new BodyMover(parts.bodies, parts.lookup, publisher, parts.databases);
     BodyRecord record = parts.bodies.read(body.id(), body.recordBytes());
-    mover.moves(mover.head(key("k0")), body.id(), record, BodyMover.Recoder.COPY, _ -> {});
+    mover.moves(mover.head(key("k0")), body.id(), record, (_, _) -> null, _ -> {});
     store.commit();
     store.mutate(key("k0"), store.touching(LATER)); // its record names the new place
     store.commit();

@@ -160,7 +160,7 @@ class CompressionTest extends CompressionTestCase {
   void aFlushWithoutUndoDeletesAllDictionaries() {
     learn();
     store.flushAll();
-    tickUntil(() -> stats().equals(Compression.Stats.NONE));
+    tickUntil(() -> stats().equals(new Compression.Stats(1, 0, 0, 0, false)));
   }
 
   @Test
@@ -201,7 +201,7 @@ class CompressionTest extends CompressionTestCase {
     assertWhole();
 
     rewrite();
-    assertThat(stats()).isEqualTo(Compression.Stats.NONE);
+    assertThat(stats()).isEqualTo(new Compression.Stats(1, 0, 0, 0, false));
     assertWhole();
   }
 

@@ -140,7 +140,7 @@ class DiskStoreTest {
               store.transact(
                   List.of(key("a")),
                   rows -> {
-                    rows.flush(0);
+                    rows.flush(0, 0);
                     return true;
                   }))
           .isInstanceOf(IllegalStateException.class);
@@ -212,7 +212,6 @@ class DiskStoreTest {
       // the store's own timer does it within a second or so
       await().untilTrue(synced);
       assertThat(store.store.isSynced()).isTrue();
-      assertThat(store.store.statistics().lastSyncMillis()).isEqualTo(TestStore.START_MILLIS);
       store.store.setFsync(StoreSettings.Fsync.ALWAYS);
       store.set("b", "v");
       store.commit();

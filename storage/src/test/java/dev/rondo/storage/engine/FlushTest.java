@@ -151,14 +151,14 @@ class FlushTest {
     store.set(key(0, "a"), "1");
     store.set(key(1, "b"), "2");
     store.exclusively(rows -> {
-      rows.flush(0);
+      rows.flush(0, 0);
       assertThat(rows.read(key(0, "a"))).isNull();
       assertThat(rows.size(0)).isZero();
       rows.mutate(key(0, "c"), store.setting(TestStore.bytes("3"), Entry.NO_EXPIRY));
       assertThat(rows.size(0)).isEqualTo(1);
       assertThat(rows.scan(0, 0, 10).rows()).hasSize(1);
-      rows.flush(1);
-      rows.flush(0);
+      rows.flush(1, 0);
+      rows.flush(0, 0);
       rows.mutate(key(0, "d"), store.setting(TestStore.bytes("4"), Entry.NO_EXPIRY));
       return true;
     });
@@ -200,7 +200,7 @@ class FlushTest {
     store.set("k", "v");
     assertThatThrownBy(() ->
             store.exclusively(rows -> {
-              rows.flush(0);
+              rows.flush(0, 0);
               rows.swap(0, 1);
               throw new IllegalStateException("no");
             }))

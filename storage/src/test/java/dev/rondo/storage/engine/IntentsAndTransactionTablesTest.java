@@ -45,7 +45,15 @@ class IntentsAndTransactionTablesTest implements ExpiryRules.ExpiryListener {
     store.mutate(
         KEY,
         row ->
-            Mutation.Outcome.put(true, row.with(row.version().withIntent(LEASE, ballot, intent))));
+            Mutation.Outcome.put(
+                true,
+                row.with(
+                    row.version()
+                        .withIntent(
+                            LEASE,
+                            ballot,
+                            intent,
+                            region -> region == LeaseActors.regionOf(LEASE)))));
   }
 
   private static void sweepAfter(TestStore store, long millis) {

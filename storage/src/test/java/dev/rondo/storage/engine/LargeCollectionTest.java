@@ -8,7 +8,6 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.Effort;
 import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.change.StripedLocks;
-import dev.rondo.storage.compression.Decompressor;
 import dev.rondo.storage.entry.ArrayElements;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
@@ -176,7 +175,7 @@ class LargeCollectionTest {
     RowMemory rows =
         new RowMemory(
             new RowMemory.Limits(1L << 30, 1L << 30),
-            Decompressor.NONE,
+            (_, _) -> false,
             InstantSource.system(),
             1,
             1,

@@ -388,7 +388,7 @@ public final class TestStore implements AutoCloseable {
   void flush(int... databases) {
     exclusively(rows -> {
       for (int database : databases) {
-        rows.flush(database);
+        rows.flush(database, 0);
       }
       return true;
     });

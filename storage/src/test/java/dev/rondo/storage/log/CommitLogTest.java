@@ -71,7 +71,7 @@ class CommitLogTest {
   void bytesOfAFile() throws IOException {
     try (CommitLog log = open()) {
       append(log, "ab");
-      log.force();
+      log.force(log.end());
       append(log, "");
     }
     byte[] file = Files.readAllBytes(directory.resolve("0000000000000000.log"));
@@ -189,7 +189,7 @@ class CommitLogTest {
   void unforcedLogMayHaveHoles() throws IOException {
     try (CommitLog log = open()) {
       append(log, "forced");
-      log.force();
+      log.force(log.end());
       append(log, "lost");
       append(log, "there, but nobody was promised it");
       log.roll();
@@ -206,7 +206,7 @@ class CommitLogTest {
   void unforcedFileMayEndEarlyBetweenTwoFrames() throws IOException {
     try (CommitLog log = open()) {
       append(log, "forced");
-      log.force();
+      log.force(log.end());
       append(log, "lost");
       log.roll();
       append(log, "later");
@@ -223,7 +223,7 @@ class CommitLogTest {
     try (CommitLog log = open(disk::create)) {
       append(log, "x".repeat(CommitLog.MIN_ROLLED_BYTES));
       long end = log.end();
-      CompletableFuture.runAsync(log::force).join();
+      CompletableFuture.runAsync(() -> log.force(log.end())).join();
       append(log, "later");
       assertThat(log.forcedUpTo()).isEqualTo(end);
       assertThat(files()).hasSize(2);
@@ -239,7 +239,7 @@ class CommitLogTest {
     try (CommitLog log = open(disk::create)) {
       append(log, "x".repeat(CommitLog.MIN_ROLLED_BYTES));
       disk.room = 0;
-      CompletableFuture.runAsync(log::force).join();
+      CompletableFuture.runAsync(() -> log.force(log.end())).join();
       assertThat(log.forcedUpTo()).isEqualTo(log.end());
       disk.room = Integer.MAX_VALUE;
       append(log, "later");
@@ -253,7 +253,7 @@ class CommitLogTest {
     try (CommitLog log = open()) {
       append(log, "first");
       append(log, "second");
-      log.force();
+      log.force(log.end());
       append(log, "third");
     }
     byte[] good = Files.readAllBytes(files().getFirst());
@@ -277,7 +277,7 @@ class CommitLogTest {
       log.roll();
       append(log, "second");
       log.roll();
-      log.force();
+      log.force(log.end());
       append(log, "third");
     }
     Files.delete(files().get(1));

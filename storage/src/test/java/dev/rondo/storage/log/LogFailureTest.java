@@ -55,9 +55,9 @@ class LogFailureTest {
   void logThatWasNotForcedOnceIsNeverReportedAsForced() {
     try (CommitLog log = open()) {
       failsToForce = true;
-      assertThatThrownBy(log::force).hasMessageContaining("bad sector");
+      assertThatThrownBy(() -> log.force(log.end())).hasMessageContaining("bad sector");
       failsToForce = false;
-      assertThatThrownBy(log::force).hasMessageContaining("bad sector");
+      assertThatThrownBy(() -> log.force(log.end())).hasMessageContaining("bad sector");
       assertThat(log.forcedUpTo()).isZero();
     }
   }
@@ -79,7 +79,7 @@ class LogFailureTest {
   void interruptedThreadSavesTheDirectory() {
     Thread.currentThread().interrupt();
     try (CommitLog log = open()) {
-      log.force();
+      log.force(log.end());
       log.removeBefore(0);
       assertThat(log.forcedUpTo()).isEqualTo(log.end());
     } finally {

@@ -2,7 +2,6 @@ package dev.rondo.storage.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.storage.compression.Decompressor;
 import dev.rondo.storage.key.Key;
 import java.util.Arrays;
 import java.util.Random;
@@ -11,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** Look-ups compare different keys only if their hashes collide, which other tests seldom reach. */
 class HeadTest {
   private final RowTable rows =
-      new RowTable(new Budget(4 << 20, 4 << 20), Decompressor.NONE, 1, true);
+      new RowTable(new Budget(4 << 20, 4 << 20), (_, _) -> false, 1, true);
 
   @Test
   void belongsToNoKeyThatDiffersInAByteInLengthOrInDatabase() {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.storage.ManualClock;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.change.RowChange;
-import dev.rondo.storage.compression.Decompressor;
 import dev.rondo.storage.entry.Body;
 import dev.rondo.storage.entry.BodyCodec;
 import dev.rondo.storage.entry.DataType;
@@ -43,7 +42,7 @@ class RowMemoryTest {
   private static final RowMemory.Limits LIMITS = new RowMemory.Limits(8 * MB, 16 * MB);
 
   private final ManualClock clock = new ManualClock(1_000_000);
-  private final RowMemory memory = new RowMemory(LIMITS, Decompressor.NONE, clock, 1, 42, false);
+  private final RowMemory memory = new RowMemory(LIMITS, (_, _) -> false, clock, 1, 42, false);
 
   private static Entry string(int bytes) {
     return new Entry(
@@ -192,7 +191,7 @@ class RowMemoryTest {
   void sessionTakesLittleMoreThanItsValue() {
     RowMemory large =
         new RowMemory(
-            new RowMemory.Limits(512 * MB, 1024 * MB), Decompressor.NONE, clock, 1, 42, true);
+            new RowMemory.Limits(512 * MB, 1024 * MB), (_, _) -> false, clock, 1, 42, true);
 
     for (Key key : keys("session:000000", 20_000).toList()) {
       RowChange change = RowChange.put(key, StoredRow.ABSENT, string(2000), () -> 1);
@@ -299,8 +298,8 @@ class RowMemoryTest {
 
   @Test
   void namesDependOnTheSeedAndSpreadSimilarKeys() {
-    RowTable one = new RowTable(new Budget(MB, MB), Decompressor.NONE, 1, true);
-    RowTable other = new RowTable(new Budget(MB, MB), Decompressor.NONE, 2, true);
+    RowTable one = new RowTable(new Budget(MB, MB), (_, _) -> false, 1, true);
+    RowTable other = new RowTable(new Budget(MB, MB), (_, _) -> false, 2, true);
 
     assertThat(keys("session:", 10_000))
         .allMatch(key -> one.rowHashOf(key) != other.rowHashOf(key));
@@ -317,7 +316,7 @@ class RowMemoryTest {
 
   @Test
   void nameDependsOnEachByteOnTheLengthAndOnTheDatabase() {
-    RowTable rows = new RowTable(new Budget(MB, MB), Decompressor.NONE, 1, true);
+    RowTable rows = new RowTable(new Budget(MB, MB), (_, _) -> false, 1, true);
     List<Integer> names = new ArrayList<>();
     for (int length = 0; length <= 50; length++) {
       names.add(rows.rowHashOf(new Key(0, new byte[length])));
@@ -337,7 +336,7 @@ class RowMemoryTest {
     byte[] negated =
         ByteBuffer.allocate(16).order(ByteOrder.LITTLE_ENDIAN).putLong(-2).putLong(-2).array();
     for (int seed = 0; seed < 50; seed++) {
-      RowTable rows = new RowTable(new Budget(MB, MB), Decompressor.NONE, seed, true);
+      RowTable rows = new RowTable(new Budget(MB, MB), (_, _) -> false, seed, true);
       assertThat(rows.rowHashOf(new Key(0, negated)))
           .isNotEqualTo(rows.rowHashOf(new Key(0, new byte[16])));
     }

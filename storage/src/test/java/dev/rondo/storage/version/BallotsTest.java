@@ -55,7 +55,10 @@ class BallotsTest {
 
   @Test
   void notesAreNotComparedAndFollowTheirBallot() {
-    RowVersion noted = FIRST.advance(LEASE, 12).withIntent(LEASE, 20, INTENT);
+    RowVersion noted =
+        FIRST
+            .advance(LEASE, 12)
+            .withIntent(LEASE, 20, INTENT, region -> region == LeaseActors.regionOf(LEASE));
     RowVersion higher = FIRST.advance(LEASE, 30);
 
     assertThat(higher.compare(noted)).isEqualTo(Order.AFTER);
@@ -66,7 +69,8 @@ class BallotsTest {
 
   @Test
   void intentHasFixedActorsAndChangesNothing() {
-    RowVersion withIntent = FIRST.withIntent(LEASE, 20, INTENT);
+    RowVersion withIntent =
+        FIRST.withIntent(LEASE, 20, INTENT, region -> region == LeaseActors.regionOf(LEASE));
 
     assertThat(withIntent)
         .hasToString(
@@ -82,20 +86,23 @@ class BallotsTest {
 
   @Test
   void intentOutlastsWriteBacksAndWeakWritesAndEndsWithALeasedOne() {
-    RowVersion withIntent = FIRST.withIntent(LEASE, 20, INTENT);
+    RowVersion withIntent =
+        FIRST.withIntent(LEASE, 20, INTENT, region -> region == LeaseActors.regionOf(LEASE));
 
     assertThat(withIntent.writtenBack(LEASE, 30).intent()).isEqualTo(INTENT);
     assertThat(withIntent.advance(A, 30).intent()).isEqualTo(INTENT);
     assertThat(withIntent.merge(WEAK).intent()).isEqualTo(INTENT);
     assertThat(withIntent.advance(LEASE, 30).intent()).isNull();
-    assertThat(withIntent.withIntent(LEASE, 30, null)).isEqualTo(FIRST.writtenBack(LEASE, 30));
+    assertThat(
+            withIntent.withIntent(LEASE, 30, null, region -> region == LeaseActors.regionOf(LEASE)))
+        .isEqualTo(FIRST.writtenBack(LEASE, 30));
     assertThat(withIntent.advance(A, 25).merge(withIntent.advance(LEASE, 30)).intent()).isNull();
   }
 
   @Test
   void noteOfADeletionInFormat8EndsWithTheNextWrite() {
     RowVersion deleted =
-        RowVersion.ofCounters(VectorClock.of(LEASE, 10, new long[] {LEASE | 2, 10}));
+        Format10Notes.versionOf(VectorClock.of(LEASE, 10, new long[] {LEASE | 2, 10}));
 
     assertThat(deleted.latest()).isEqualTo(10);
     assertThat(deleted.writtenBack(LEASE, 20).changes()).isEqualTo(deleted.changes());

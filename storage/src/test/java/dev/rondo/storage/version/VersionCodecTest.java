@@ -41,10 +41,13 @@ final class VersionCodecTest {
   @Test
   void notesAreCountersUnderReservedIds() {
     RowVersion version =
-        RowVersion.ofCounters(VectorClock.EMPTY.advance(7, 9).advance(0x7ffffffc00000007L, 9))
-            .withIntent(EAST, 20, new WriteIntent(19, 3))
+        Format10Notes.versionOf(VectorClock.EMPTY.advance(7, 9).advance(0x7ffffffc00000007L, 9))
+            .withIntent(
+                EAST, 20, new WriteIntent(19, 3), region -> region == LeaseActors.regionOf(EAST))
             .with(UndoNotes.NONE.removed(new byte[] {'f'}).replaced())
-            .with(GenerationNotes.NONE.withDeleted(4).withLapsed(5).withFirmWrite(7, 9));
+            .with(
+                Format10Notes.withFirmWrite(
+                    new GenerationNotes(null, 4, 5, VectorClock.EMPTY), 7, 9));
     assertBytes(
         version,
         "0b"

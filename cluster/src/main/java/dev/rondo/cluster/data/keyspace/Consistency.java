@@ -16,8 +16,4 @@ public record Consistency(Level read, Level write) {
   public Consistency withRead(Level level) {
     return new Consistency(level, write);
   }
-
-  public Consistency withWrite(Level level) {
-    return new Consistency(read, level);
-  }
 }

@@ -68,14 +68,6 @@ public final class Replica {
    * @param clock decides which keys have expired
    * @param hybridClock the node's only hybrid clock; numbers writes
    * @param deletions what a deletion leaves behind
-   */
-  public Replica(Store store, InstantSource clock, HybridClock hybridClock, Deletions deletions) {
-    this(store, clock, hybridClock, deletions, ClockPruning.DEFAULT);
-  }
-
-  /**
-   * Creates a replica with a given rule for vector clocks.
-   *
    * @param pruning when vector clocks are shortened
    */
   public Replica(

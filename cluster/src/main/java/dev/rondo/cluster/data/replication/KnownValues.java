@@ -7,6 +7,7 @@ import dev.rondo.cluster.network.transport.FieldWriter;
 import dev.rondo.cluster.network.transport.Message;
 import dev.rondo.cluster.network.transport.ReadMessages;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.bytes.Hashes;
 import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
@@ -14,8 +15,6 @@ import dev.rondo.storage.entry.OfferCodec;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.key.Key;
 import java.io.ByteArrayOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -125,11 +124,7 @@ public final class KnownValues {
   }
 
   private static byte[] digestOf(byte[] value) {
-    try {
-      return Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(value), DIGEST_BYTES);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
+    return Arrays.copyOf(Hashes.digest("SHA-256").digest(value), DIGEST_BYTES);
   }
 
   boolean isEmpty() {

@@ -49,12 +49,6 @@ public record WriteRecord(Map<Integer, Long> flushed, List<KeyedRow> rows) {
     }
   }
 
-  public byte[] encode() {
-    ByteBuffer out = ByteBuffer.allocate(Math.toIntExact(size()));
-    encode(out);
-    return out.array();
-  }
-
   /**
    * Decodes the rest of a buffer.
    *

@@ -104,12 +104,6 @@ final class FailureDetector {
     return watch != null && watch.suspected;
   }
 
-  /** How suspicious a member's silence is; 0 for one that is not watched. */
-  double phi(NodeId id, long nowNanos) {
-    Watch watch = watches.get(id);
-    return watch == null ? 0 : watch.arrivals.phi(nowNanos);
-  }
-
   /** All suspicions in the order of ids, or as many as fit into a report. */
   List<Suspicion> suspicions() {
     List<Suspicion> suspicions = new ArrayList<>();

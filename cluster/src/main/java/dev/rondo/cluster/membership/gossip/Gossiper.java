@@ -94,10 +94,6 @@ final class Gossiper {
     return report != null && !table.isForeign(report);
   }
 
-  double phi(NodeId id, long nowNanos) {
-    return detector.phi(id, nowNanos);
-  }
-
   /** A round of gossip. */
   List<Outgoing> tick(long nowNanos, SharedState.Value shared) {
     discountOwnPause(nowNanos);

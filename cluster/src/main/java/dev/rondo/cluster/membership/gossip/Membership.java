@@ -14,7 +14,6 @@ import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.cluster.network.transport.Transport;
 import dev.rondo.cluster.upgrade.OutdatedNodes;
 import java.util.List;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -40,7 +39,6 @@ public final class Membership {
   private final RandomGenerator random;
   private final SharedState shared;
   private final ListenerQueue listeners = new ListenerQueue();
-  private final LongAdder malformedPackets = new LongAdder();
 
   private final Object lock = new Object();
 
@@ -139,7 +137,6 @@ public final class Membership {
     try {
       packet = PacketCodec.decode(gossip.packet());
     } catch (MalformedMessageException e) {
-      malformedPackets.increment();
       log.warn("refused gossip of node {}: {}", from, e.getMessage());
       return;
     }
@@ -229,21 +226,6 @@ public final class Membership {
   /** Whether a node is too old, see {@link OutdatedNodes}. Takes no lock. */
   public boolean refuses(NodeId node) {
     return gossiper.refuses(node);
-  }
-
-  /**
-   * The phi of a member's silence: 0 for this node and for unknown ones. From {@link
-   * MembershipConfig#phiThreshold} on the member is suspected.
-   */
-  public double phi(NodeId node) {
-    synchronized (lock) {
-      return gossiper.phi(node, nanoClock.getAsLong());
-    }
-  }
-
-  /** The number of packets that were refused because they were malformed. */
-  public long malformedPackets() {
-    return malformedPackets.sum();
   }
 
   /** Adds a listener for all later changes. */

@@ -1,8 +1,8 @@
 package dev.rondo.cluster.membership.gossip;
 
 import dev.rondo.cluster.network.transport.FieldWriter;
+import dev.rondo.storage.bytes.Hashes;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /**
  * A member's record and the members that it suspects. Immutable. It keeps its encoded contents
@@ -29,18 +29,14 @@ final class Report {
       throw new IllegalArgumentException("too many suspicions: " + suspicions.size());
     }
     byte[] contents = ReportCodec.encodeContents(member, suspicions);
-    return new Report(member, List.copyOf(suspicions), contents, hash(contents));
+    return new Report(
+        member, List.copyOf(suspicions), contents, Hashes.crc32c(contents, 0, contents.length));
   }
 
   /** A report of another member; unknown bytes at the end of its contents are kept. */
   static Report received(Member member, List<Suspicion> suspicions, byte[] contents) {
-    return new Report(member, List.copyOf(suspicions), contents, hash(contents));
-  }
-
-  private static int hash(byte[] contents) {
-    CRC32C crc = new CRC32C();
-    crc.update(contents);
-    return (int) crc.getValue();
+    return new Report(
+        member, List.copyOf(suspicions), contents, Hashes.crc32c(contents, 0, contents.length));
   }
 
   Member member() {

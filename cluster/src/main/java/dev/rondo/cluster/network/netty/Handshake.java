@@ -126,7 +126,7 @@ final class Handshake {
     Hello hello = Hello.decode(body);
     otherHello = body;
     int version = Math.min(MAX_VERSION, hello.maxVersion());
-    remote = new RemoteNode(hello.node(), hello.address(), hello.connectionClass(), version);
+    remote = new RemoteNode(hello.node(), hello.address(), hello.connectionClass());
     if (version < Math.max(MIN_VERSION, hello.minVersion())) {
       return refuse(
           Reason.VERSION,

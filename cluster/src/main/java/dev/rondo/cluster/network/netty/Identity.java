@@ -23,9 +23,4 @@ public record Identity(
       throw new IllegalArgumentException("a cluster's name and a host have 255 bytes at most");
     }
   }
-
-  /** A node with one secret. */
-  public Identity(NodeId node, NodeAddress address, String clusterName, ClusterSecret secret) {
-    this(node, address, clusterName, List.of(secret));
-  }
 }

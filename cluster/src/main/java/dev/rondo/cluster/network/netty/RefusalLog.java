@@ -59,10 +59,6 @@ final class RefusalLog {
   }
 
   /** The latest refusal since the last success. */
-  @Nullable Refusal last(NodeAddress peer) {
-    return last(peer.toString());
-  }
-
   synchronized @Nullable Refusal last(String peer) {
     Noted noted = byPeer.get(peer);
     return noted == null ? null : noted.refusal();

@@ -8,6 +8,5 @@ import dev.rondo.cluster.network.transport.NodeAddress;
  * The other node after a handshake.
  *
  * @param address where it says it can be reached
- * @param version of the protocol, the highest that both support
  */
-record RemoteNode(NodeId node, NodeAddress address, ConnectionClass connectionClass, int version) {}
+record RemoteNode(NodeId node, NodeAddress address, ConnectionClass connectionClass) {}

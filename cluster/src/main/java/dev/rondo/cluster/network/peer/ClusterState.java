@@ -28,22 +28,16 @@ public interface ClusterState {
    * Whether this node may coordinate reads and writes. A node that has just started waits a moment
    * for the time of the others: its own clock may be wrong, and hide live keys.
    */
-  default boolean isReady() {
-    return true;
-  }
+  boolean isReady();
 
   /**
    * Whether this node's disk may have gone back in time. Its copy counts for nothing then: it holds
    * no lease, coordinates nothing, and no read uses it.
    */
-  default boolean isRecovering() {
-    return false;
-  }
+  boolean isRecovering();
 
   /** Whether all nodes know a feature, so that this node may use it. */
-  default boolean has(Feature feature) {
-    return true;
-  }
+  boolean has(Feature feature);
 
   /**
    * The name of the cluster's leased writes in vector clocks; positive. It changes only if the ring
@@ -92,9 +86,7 @@ public interface ClusterState {
   }
 
   /** Whether this scope waits for the transactions of a {@link #region}, and ends them. */
-  default boolean decides(int region) {
-    return true;
-  }
+  boolean decides(int region);
 
   /** The write intent of a row that this scope {@link #decides}; null for none. */
   default @Nullable WriteIntent intentOf(RowVersion version) {
@@ -110,9 +102,7 @@ public interface ClusterState {
    * Whether this cluster was bootstrapped without a majority of its seeds, so that another cluster
    * may have its keys.
    */
-  default boolean isProvisional() {
-    return false;
-  }
+  boolean isProvisional();
 
   /** The members, live or not, that still have rows from outside the cluster to hand over. */
   default List<NodeId> donors() {
@@ -153,32 +143,22 @@ public interface ClusterState {
   }
 
   /** The nodes that must receive writes of a slot. */
-  default Placement placement(int slot) {
-    return Placement.of(replicas(slot));
-  }
+  Placement placement(int slot);
 
   /** Whether {@link #isSwitching(int)} is true for any slot. */
-  default boolean isSwitching() {
-    return false;
-  }
+  boolean isSwitching();
 
   /** Whether writes of a slot have to wait because it moves and the plan is in the phase SWITCH. */
-  default boolean isSwitching(int slot) {
-    return false;
-  }
+  boolean isSwitching(int slot);
 
   /**
    * Whether this node received a slot so recently that writes of the previous coordinator may still
    * be in flight to it.
    */
-  default boolean isNewReplica(int slot) {
-    return false;
-  }
+  boolean isNewReplica(int slot);
 
   /** Whether this node is deleting old rows of a slot that it is about to receive again. */
-  default boolean isBeingCleared(int slot) {
-    return false;
-  }
+  boolean isBeingCleared(int slot);
 
   /** All other nodes, in the order in which they are fallback nodes of the slot. */
   Iterable<NodeId> fallbacks(int slot);
@@ -197,30 +177,22 @@ public interface ClusterState {
   boolean isLive(NodeId node);
 
   /** Whether a node that is not live was live a moment ago, and may soon return. */
-  default boolean wasLiveRecently(NodeId node) {
-    return false;
-  }
+  boolean wasLiveRecently(NodeId node);
 
   /** Whether a node has all writes that it missed, so that it may coordinate. */
   boolean isCaughtUp(NodeId node);
 
   /** Whether a node's lease share includes a slot. */
-  default boolean accepts(NodeId node, int slot) {
-    return true;
-  }
+  boolean accepts(NodeId node, int slot);
 
   /** Whether a node is catching up, warming up, slow or stopping, so that others answer sooner. */
-  default boolean isLagging(NodeId node) {
-    return !isCaughtUp(node);
-  }
+  boolean isLagging(NodeId node);
 
   /**
    * Whether work is queueing up in a node. It should then get no extra work, and background work
    * yields.
    */
-  default boolean isCongested(NodeId node) {
-    return false;
-  }
+  boolean isCongested(NodeId node);
 
   /** The address at which a node listens for other nodes; null when it is no longer known. */
   @Nullable NodeAddress addressOf(NodeId node);
@@ -234,17 +206,13 @@ public interface ClusterState {
    *
    * @param epoch the epoch of the sender's ring
    */
-  default boolean missedEpochJump(long epoch) {
-    return false;
-  }
+  boolean missedEpochJump(long epoch);
 
   /**
    * Whether writes to a slot are refused because their sender, whose ring has {@code epoch}, has
    * missed an epoch jump; see {@link #missedEpochJump}.
    */
-  default boolean refusesWrites(long epoch, int slot) {
-    return false;
-  }
+  boolean refusesWrites(long epoch, int slot);
 
   /**
    * Whether this node has no copy of a slot in its ring, which is as new as a sender's or newer.

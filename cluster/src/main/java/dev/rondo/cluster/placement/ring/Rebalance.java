@@ -2,6 +2,7 @@ package dev.rondo.cluster.placement.ring;
 
 import static dev.rondo.cluster.placement.ring.ArcRing.NO_OWNER;
 
+import dev.rondo.storage.bytes.SplitMix;
 import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -273,10 +274,8 @@ final class Rebalance {
 
   /** The next random number from 0 to below a bound (splitmix64). */
   private int below(int bound) {
-    random += 0x9E3779B97F4A7C15L;
-    long mixed = random;
-    mixed = (mixed ^ (mixed >>> 30)) * 0xBF58476D1CE4E5B9L;
-    mixed = (mixed ^ (mixed >>> 27)) * 0x94D049BB133111EBL;
-    return (int) Long.remainderUnsigned(mixed ^ (mixed >>> 31), bound);
+    long mixed = SplitMix.mix(random);
+    random += SplitMix.GAMMA;
+    return (int) Long.remainderUnsigned(mixed, bound);
   }
 }

@@ -106,7 +106,7 @@ public final class Ring {
     this.preferences = ring.preferences;
   }
 
-  private static void require(boolean holds, String otherwise) {
+  static void require(boolean holds, String otherwise) {
     if (!holds) {
       throw new IllegalArgumentException(otherwise);
     }
@@ -426,5 +426,13 @@ public final class Ring {
       }
       return next;
     }
+  }
+
+  /** The number of slots of which a node is a replica. */
+  public int slotsOf(NodeId node) {
+    return ranges().stream()
+        .filter(range -> range.replicas().contains(node))
+        .mapToInt(range -> range.last() - range.first() + 1)
+        .sum();
   }
 }

@@ -1,5 +1,7 @@
 package dev.rondo.cluster.placement.ring;
 
+import static dev.rondo.cluster.placement.ring.Ring.require;
+
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.network.transport.FieldReader;
 import dev.rondo.cluster.network.transport.FieldWriter;
@@ -221,11 +223,5 @@ public final class RingCodec {
     }
     require(bits.atEnd(), "ring has trailing bytes");
     return owners;
-  }
-
-  private static void require(boolean holds, String otherwise) {
-    if (!holds) {
-      throw new IllegalArgumentException(otherwise);
-    }
   }
 }

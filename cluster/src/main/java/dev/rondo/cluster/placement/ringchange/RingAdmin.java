@@ -70,12 +70,7 @@ public final class RingAdmin {
     return forget(node);
   }
 
-  /** Starts to take a node out of the ring: its data move to the others first. */
-  public void leave(NodeId node) {
-    leave(node, Veto.NONE);
-  }
-
-  /** As above, unless there is a veto. */
+  /** Starts to take a node out of the ring, unless there is a veto. Its data moves first. */
   public void leave(NodeId node, Veto veto) {
     plans.change(
         membership.view(),
@@ -119,12 +114,7 @@ public final class RingAdmin {
     return new RingNode(fresh, weight, member.rack(), member.dataCentre());
   }
 
-  /** Starts to give a node another weight. */
-  public void reweigh(NodeId node, int weight) {
-    reweigh(node, weight, Veto.NONE);
-  }
-
-  /** As above, unless there is a veto. */
+  /** Starts to give a node another weight, unless there is a veto. */
   public void reweigh(NodeId node, int weight, Veto veto) {
     plans.change(
         membership.view(),

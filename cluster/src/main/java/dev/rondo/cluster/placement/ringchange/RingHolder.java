@@ -66,10 +66,6 @@ public final class RingHolder implements SharedState {
     boolean allows(@Nullable Ring own, Ring other, Donors ofOther);
   }
 
-  public RingHolder(NodeId self, StateFile store) {
-    this(self, store, Runnable::run);
-  }
-
   public RingHolder(NodeId self, StateFile store, Executor fileThread) {
     this.self = self;
     this.fileThread = fileThread;

@@ -4,6 +4,7 @@ import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.Timers;
 import dev.rondo.cluster.membership.gossip.Member;
 import dev.rondo.storage.Done;
+import dev.rondo.storage.background.QueueProbe;
 import dev.rondo.storage.store.Store;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -26,6 +27,8 @@ public final class DelayProbe {
     static final Sample NONE = new Sample(0, Delay.Cause.CPU);
   }
 
+  private record Probed(Delay.Cause cause, QueueProbe probe) {}
+
   private final Timers timers;
   private final List<Probed> queues = new ArrayList<>();
   private final Deque<Sample> windows = new ArrayDeque<>(Collections.nCopies(WINDOWS, Sample.NONE));
@@ -38,11 +41,9 @@ public final class DelayProbe {
     this.timers = timers;
     this.lastTickMillis = timers.monotonicMillis();
     this.windowEndMillis = lastTickMillis + WINDOW_MILLIS;
-    eventLoops.forEach(loop -> queues.add(new Probed(Delay.Cause.EVENT_LOOP, loop)));
+    eventLoops.forEach(loop -> watch(Delay.Cause.EVENT_LOOP, loop));
     // the store commits before it completes such a task, so this probes the commit log, too
-    queues.add(
-        new Probed(
-            Delay.Cause.DISK, task -> store.execute(() -> Done.DONE, Completions.always(task))));
+    watch(Delay.Cause.DISK, task -> store.execute(() -> Done.DONE, Completions.always(task)));
   }
 
   public Delay delay() {
@@ -56,9 +57,9 @@ public final class DelayProbe {
     lastTickMillis = now;
     note(lateMillis, Delay.Cause.CPU);
     for (Probed queue : queues) {
-      long waitedMillis = queue.probe(now);
+      long waitedMillis = queue.probe().next(now);
       // a pause of the whole process also delays the probes that are in flight
-      note(waitedMillis, 4 * lateMillis > waitedMillis ? Delay.Cause.CPU : queue.cause);
+      note(waitedMillis, 4 * lateMillis > waitedMillis ? Delay.Cause.CPU : queue.cause());
     }
     if (now < windowEndMillis) {
       return false;
@@ -83,30 +84,7 @@ public final class DelayProbe {
     longest = Sample.NONE;
   }
 
-  /** A queue of work. It has at most one probe at a time. */
-  private final class Probed {
-    private static final long IN_FLIGHT = -1;
-
-    final Delay.Cause cause;
-    private final Executor executor;
-    private long sentMillis;
-    private volatile long waitedMillis;
-
-    Probed(Delay.Cause cause, Executor executor) {
-      this.cause = cause;
-      this.executor = executor;
-    }
-
-    /** Returns how long the previous probe has waited. */
-    long probe(long nowMillis) {
-      long waited = waitedMillis;
-      if (waited == IN_FLIGHT) {
-        return nowMillis - sentMillis;
-      }
-      sentMillis = nowMillis;
-      waitedMillis = IN_FLIGHT;
-      executor.execute(() -> waitedMillis = timers.monotonicMillis() - nowMillis);
-      return waited;
-    }
+  private void watch(Delay.Cause cause, Executor queue) {
+    queues.add(new Probed(cause, new QueueProbe(queue, timers::monotonicMillis)));
   }
 }

@@ -26,22 +26,17 @@ final class RowList {
       byte[] key = row.key().bytes();
       byte[] version = EntryCodec.encodeVersion(row.entry());
       versions.add(version);
-      size += 1 + Varint.sizeOf(key.length) + key.length;
-      size += Varint.sizeOf(version.length) + version.length;
+      size += 1 + Varint.sizeWithLength(key);
+      size += Varint.sizeWithLength(version);
     }
     ByteCursor into = ByteCursor.allocate(size);
     for (int i = 0; i < rows.size(); i++) {
       Key key = rows.get(i).key();
       into.put((byte) key.database());
-      put(key.bytes(), into);
-      put(versions.get(i), into);
+      Varint.writeBytes(key.bytes(), into);
+      Varint.writeBytes(versions.get(i), into);
     }
     return into.array();
-  }
-
-  private static void put(byte[] bytes, ByteCursor into) {
-    Varint.write(bytes.length, into);
-    into.put(bytes);
   }
 
   /**

@@ -4,11 +4,11 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.network.transport.FieldReader;
 import dev.rondo.cluster.network.transport.FieldWriter;
 import dev.rondo.cluster.network.transport.NodeAddress;
+import dev.rondo.storage.bytes.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,13 +58,7 @@ final class ContactHistory {
     rows.forEach(
         (id, row) -> out.i64(id.actor()).i64(row.told).i64(row.heard).flag(row.isUnmerged));
     byte[] fields = out.done();
-    return new FieldWriter().raw(fields).i32(checksum(fields)).done();
-  }
-
-  private static int checksum(byte[] fields) {
-    CRC32C crc = new CRC32C();
-    crc.update(fields);
-    return (int) crc.getValue();
+    return new FieldWriter().raw(fields).i32(Hashes.crc32c(fields, 0, fields.length)).done();
   }
 
   /**
@@ -73,7 +67,7 @@ final class ContactHistory {
   static ContactHistory decode(byte[] file) {
     FieldReader whole = new FieldReader(file);
     byte[] fields = whole.raw(file.length - Integer.BYTES);
-    if (whole.i32() != checksum(fields)) {
+    if (whole.i32() != Hashes.crc32c(fields, 0, fields.length)) {
       throw new IllegalArgumentException("a wrong checksum");
     }
     FieldReader in = new FieldReader(fields);

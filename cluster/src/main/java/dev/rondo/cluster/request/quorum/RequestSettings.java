@@ -26,16 +26,4 @@ public record RequestSettings(
 
   public static final RequestSettings DEFAULT =
       new RequestSettings(2000, false, 5, 20, InFlightLimits.DEFAULT, BUSY_WRITES);
-
-  /** These settings with another value of {@code sloppy}. */
-  public RequestSettings withSloppy(boolean value) {
-    return new RequestSettings(
-        requestTimeoutMillis, value, hedgePercent, retryPercent, inFlight, busyWrites);
-  }
-
-  /** These settings with another value of {@code busyWrites}. */
-  public RequestSettings withBusyWrites(int value) {
-    return new RequestSettings(
-        requestTimeoutMillis, sloppy, hedgePercent, retryPercent, inFlight, value);
-  }
 }

@@ -6,9 +6,11 @@ import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.data.keyspace.Change;
 import dev.rondo.cluster.data.keyspace.Update;
 import dev.rondo.cluster.data.keyspace.WritePermit;
+import dev.rondo.cluster.data.vectorclock.ClockPruning;
 import dev.rondo.cluster.data.vectorclock.Deletions;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.engine.DiskStore;
+import dev.rondo.storage.engine.OnLoss;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
@@ -16,6 +18,7 @@ import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.HashFields;
 import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.StoreSettings;
@@ -59,9 +62,12 @@ class DeltaMergeTest {
     StoreSettings settings =
         new StoreSettings(
             directory.resolve(name), 16, StoreSettings.Fsync.NO, 1 << 24, 1 << 24, 0, 1);
-    DiskStore store = DiskStore.open(settings, clock, new Random(name.hashCode()));
+    DiskStore store =
+        DiskStore.open(
+            settings, clock, new Random(name.hashCode()), ExpiryRules.NONE, OnLoss.REFUSE);
     stores.add(store);
-    return new Replica(store, clock, new HybridClock(clock), Deletions.KEEP_TOMBSTONE);
+    return new Replica(
+        store, clock, new HybridClock(clock), Deletions.KEEP_TOMBSTONE, ClockPruning.DEFAULT);
   }
 
   /** Opens the files that a crash of a node would leave now. */

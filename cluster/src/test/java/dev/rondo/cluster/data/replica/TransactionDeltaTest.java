@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.data.keyspace.Change;
 import dev.rondo.cluster.data.keyspace.WritePermit;
+import dev.rondo.cluster.data.vectorclock.ClockPruning;
 import dev.rondo.cluster.data.vectorclock.Deletions;
 import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.storage.Completion;
@@ -62,7 +63,9 @@ class TransactionDeltaTest {
   void manyChangesOfAKeyAreOneDelta() throws Exception {
     InstantSource clock = InstantSource.system();
     try (DiskStore store = HeapStores.open(1 << 24, clock, 1)) {
-      Replica replica = new Replica(store, clock, new HybridClock(clock), Deletions.KEEP_TOMBSTONE);
+      Replica replica =
+          new Replica(
+              store, clock, new HybridClock(clock), Deletions.KEEP_TOMBSTONE, ClockPruning.DEFAULT);
       add(replica, 0, 50_000);
       EntryDelta delta = Objects.requireNonNull(add(replica, 50_000, 70_000).deltas().get(KEY));
       assertThat(delta.changed()).hasSize(20_000);

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.data.keyspace.Change;
 import dev.rondo.cluster.data.keyspace.WritePermit;
+import dev.rondo.cluster.data.vectorclock.ClockPruning;
 import dev.rondo.cluster.data.vectorclock.Deletions;
 import dev.rondo.storage.engine.DiskStore;
+import dev.rondo.storage.engine.OnLoss;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.version.HybridClock;
@@ -48,13 +51,15 @@ final class VersionWriterTest {
 
   private static Replica replicaOn(DiskStore store) {
     InstantSource clock = InstantSource.system();
-    return new Replica(store, clock, new HybridClock(clock), Deletions.KEEP_TOMBSTONE);
+    return new Replica(
+        store, clock, new HybridClock(clock), Deletions.KEEP_TOMBSTONE, ClockPruning.DEFAULT);
   }
 
   private static DiskStore open(Path directory) {
     StoreSettings settings =
         new StoreSettings(directory, 1, StoreSettings.Fsync.NO, 1 << 24, 1 << 24, 0, 1);
-    return DiskStore.open(settings, InstantSource.system(), new Random(1));
+    return DiskStore.open(
+        settings, InstantSource.system(), new Random(1), ExpiryRules.NONE, OnLoss.REFUSE);
   }
 
   /** The next write may free the pages while this one is encoded. */

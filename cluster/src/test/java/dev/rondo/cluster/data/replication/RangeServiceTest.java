@@ -8,6 +8,7 @@ import dev.rondo.cluster.data.keyspace.Change;
 import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.Update;
 import dev.rondo.cluster.data.replica.Replica;
+import dev.rondo.cluster.data.vectorclock.ClockPruning;
 import dev.rondo.cluster.data.vectorclock.Deletions;
 import dev.rondo.cluster.network.transport.Message;
 import dev.rondo.cluster.network.transport.Message.Status;
@@ -47,7 +48,9 @@ class RangeServiceTest {
   void open() {
     InstantSource clock = InstantSource.fixed(Instant.ofEpochSecond(1_700_000_000));
     store = HeapStores.open(4 << 20, clock, 1);
-    replica = new Replica(store, clock, new HybridClock(clock), Deletions.KEEP_TOMBSTONE);
+    replica =
+        new Replica(
+            store, clock, new HybridClock(clock), Deletions.KEEP_TOMBSTONE, ClockPruning.DEFAULT);
     service = new RangeService(replica, nanos::get);
     ElementEdits members = new ElementEdits();
     IntStream.range(0, 600).forEach(i -> members.add(Scores.encode(i)));

@@ -30,7 +30,7 @@ class WriteRecordTest {
 
   @Test
   void bytesStayTheSame() {
-    assertThat(HexFormat.of().formatHex(ROWS.encode())).isEqualTo(BYTES);
+    assertThat(HexFormat.of().formatHex(encoded())).isEqualTo(BYTES);
     WriteRecord back = WriteRecord.decode(ByteBuffer.wrap(HexFormat.of().parseHex(BYTES)));
     assertThat(back.flushed()).isEqualTo(ROWS.flushed());
     assertThat(back.rows()).usingRecursiveFieldByFieldElementComparator().isEqualTo(ROWS.rows());
@@ -39,12 +39,12 @@ class WriteRecordTest {
   @Test
   void sizeIsThatOfTheBytes() {
     long rows = ROWS.rows().stream().mapToLong(KeyedRow::size).sum();
-    assertThat(ROWS.encode()).hasSize((int) rows + 1 + 1 + 8);
+    assertThat(encoded()).hasSize((int) rows + 1 + 1 + 8);
   }
 
   @Test
   void truncatedRowsAreRefused() {
-    byte[] bytes = ROWS.encode();
+    byte[] bytes = encoded();
     int betweenRows = 1 + 9 + (int) ROWS.rows().getFirst().size();
     for (int length = 0; length < bytes.length; length++) {
       byte[] cut = Arrays.copyOf(bytes, length);
@@ -53,5 +53,11 @@ class WriteRecordTest {
             .isInstanceOf(IllegalArgumentException.class);
       }
     }
+  }
+
+  private static byte[] encoded() {
+    ByteBuffer out = ByteBuffer.allocate(Math.toIntExact(ROWS.size()));
+    ROWS.encode(out);
+    return out.array();
   }
 }

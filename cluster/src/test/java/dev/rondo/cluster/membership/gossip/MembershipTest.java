@@ -122,12 +122,11 @@ final class MembershipTest {
   }
 
   @Test
-  void malformedPacketsAreCountedAndIgnored() {
+  void malformedPacketsAreIgnored() {
     Simulation simulation = new Simulation(1);
     Cluster cluster = Cluster.of(simulation, 3).formed();
     MembershipView before = cluster.peer(0).view();
     cluster.peer(0).membership.receive(SECOND, new Message.Gossip(new byte[] {1, 9}));
-    assertThat(cluster.peer(0).membership.malformedPackets()).isEqualTo(1);
     assertThat(cluster.peer(0).view()).isSameAs(before);
   }
 
@@ -142,17 +141,5 @@ final class MembershipTest {
       simulation.runFor(Duration.ofMillis(100));
     }
     assertThat(accused.view().self().incarnation() - first).isBetween(5L, 11L);
-  }
-
-  @Test
-  void phiReflectsSilence() {
-    Simulation simulation = new Simulation(1);
-    Cluster cluster = Cluster.of(simulation, 3).formed();
-    simulation.runFor(Duration.ofSeconds(3));
-    assertThat(cluster.peer(0).membership.phi(SECOND)).isLessThan(1);
-    assertThat(cluster.peer(0).membership.phi(new NodeId(1))).isZero();
-    cluster.peer(1).node.vanish();
-    simulation.runFor(Duration.ofSeconds(3));
-    assertThat(cluster.peer(0).membership.phi(SECOND)).isGreaterThan(8);
   }
 }

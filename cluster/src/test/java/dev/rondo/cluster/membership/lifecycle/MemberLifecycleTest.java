@@ -34,7 +34,7 @@ class MemberLifecycleTest {
   private static final TokenAllocator ALLOCATOR = new TokenAllocator(OTHER);
   private static final Ring BOTH = ALLOCATOR.create(List.of(node(SELF), node(OTHER)), 1);
 
-  private final RingHolder rings = new RingHolder(SELF, new KeptInMemory());
+  private final RingHolder rings = new RingHolder(SELF, new KeptInMemory(), Runnable::run);
   private final Membership membership = membership();
   private final MemberLifecycle life = new MemberLifecycle(0, 0, 0);
   private boolean refusesWrites;

@@ -124,7 +124,7 @@ final class BusTest {
     assertThat(received.message())
         .usingRecursiveComparison()
         .isEqualTo(new ForwardReply(7, Status.OK, command));
-    assertThat(one.context.refusals().last(two.address)).isNull();
+    assertThat(one.context.refusals().last(two.address.toString())).isNull();
   }
 
   @Test

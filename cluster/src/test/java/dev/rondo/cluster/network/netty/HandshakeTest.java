@@ -27,7 +27,7 @@ final class HandshakeTest {
 
   private static Identity identity(long id, String cluster, String secret) {
     NodeAddress address = new NodeAddress("h" + id, (int) id);
-    return new Identity(new NodeId(id), address, cluster, new ClusterSecret(secret));
+    return new Identity(new NodeId(id), address, cluster, List.of(new ClusterSecret(secret)));
   }
 
   private byte[] nonce() {
@@ -64,11 +64,10 @@ final class HandshakeTest {
     assertThat(first)
         .isEqualTo(
             new Agreed(
-                new RemoteNode(new NodeId(2), new NodeAddress("h2", 2), ConnectionClass.BULK, 3),
+                new RemoteNode(new NodeId(2), new NodeAddress("h2", 2), ConnectionClass.BULK),
                 null));
     assertThat(second.remote())
-        .isEqualTo(
-            new RemoteNode(new NodeId(1), new NodeAddress("h1", 1), ConnectionClass.BULK, 3));
+        .isEqualTo(new RemoteNode(new NodeId(1), new NodeAddress("h1", 1), ConnectionClass.BULK));
   }
 
   @Test

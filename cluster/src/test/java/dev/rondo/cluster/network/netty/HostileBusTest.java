@@ -64,8 +64,8 @@ final class HostileBusTest {
   }
 
   private static Refusal refusal(TestNode at, NodeAddress of) {
-    await().until(() -> at.context.refusals().last(of) != null);
-    return requireNonNull(at.context.refusals().last(of));
+    await().until(() -> at.context.refusals().last(of.toString()) != null);
+    return requireNonNull(at.context.refusals().last(of.toString()));
   }
 
   private static BusLimits limits(long maxUnsentBytes, int handshakeTimeoutMillis) {

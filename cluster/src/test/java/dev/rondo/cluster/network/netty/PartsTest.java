@@ -46,12 +46,12 @@ final class PartsTest {
     assertThat(log.note("h:1", one)).isTrue();
     nanos.addAndGet(TimeUnit.SECONDS.toNanos(59));
     assertThat(log.note("h:1", two)).isFalse();
-    assertThat(log.last(peer)).isEqualTo(two);
+    assertThat(log.last(peer.toString())).isEqualTo(two);
     assertThat(log.note("h:2", one)).as("of another peer").isTrue();
     nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
     assertThat(log.note("h:1", two)).isTrue();
     log.clear(peer);
-    assertThat(log.last(peer)).isNull();
+    assertThat(log.last(peer.toString())).isNull();
   }
 
   @Test
@@ -61,7 +61,7 @@ final class PartsTest {
     for (int port = 1; port <= RefusalLog.MAX_PEERS + 1; port++) {
       log.note("h:" + port, refusal);
     }
-    assertThat(log.last(new NodeAddress("h", 1))).isNull();
-    assertThat(log.last(new NodeAddress("h", 2))).isEqualTo(refusal);
+    assertThat(log.last(new NodeAddress("h", 1).toString())).isNull();
+    assertThat(log.last(new NodeAddress("h", 2).toString())).isEqualTo(refusal);
   }
 }

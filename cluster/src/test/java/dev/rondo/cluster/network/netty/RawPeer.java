@@ -19,6 +19,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The other end of one connection as a blocking socket, which can violate the protocol. */
@@ -55,7 +56,7 @@ final class RawPeer implements AutoCloseable {
 
   static Identity identity(long id) {
     NodeAddress address = new NodeAddress("127.0.0.1", 1);
-    return new Identity(new NodeId(id), address, "test", new ClusterSecret(""));
+    return new Identity(new NodeId(id), address, "test", List.of(new ClusterSecret("")));
   }
 
   /** Does what the connecting side has to. */

@@ -17,6 +17,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.BindException;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -136,7 +137,8 @@ final class TestNode implements AutoCloseable, Inbox {
     } catch (BindException e) {
       throw new IllegalStateException(e);
     }
-    Identity identity = new Identity(id, address, with.clusterName, new ClusterSecret(with.secret));
+    Identity identity =
+        new Identity(id, address, with.clusterName, List.of(new ClusterSecret(with.secret)));
     context =
         new BusContext(
             identity,

@@ -24,7 +24,7 @@ final class PlansTest {
   private static final Ring FIRST =
       new TokenAllocator(SELF).create(List.of(new RingNode(SELF, 1, "", "")), 1);
 
-  private final RingHolder rings = new RingHolder(SELF, new KeptInMemory());
+  private final RingHolder rings = new RingHolder(SELF, new KeptInMemory(), Runnable::run);
   private final List<Runnable> tasks = new ArrayList<>();
 
   @SuppressWarnings("unchecked") // only execute is called

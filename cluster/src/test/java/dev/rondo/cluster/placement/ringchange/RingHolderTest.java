@@ -35,7 +35,7 @@ final class RingHolderTest {
   private static final Ring WINNER = OLD.with(ClusterIdentity.of(OTHER, ClusterVersion.CURRENT));
 
   private final KeptInMemory file = new KeptInMemory();
-  private final RingHolder rings = new RingHolder(SELF, file);
+  private final RingHolder rings = new RingHolder(SELF, file, Runnable::run);
 
   @BeforeEach
   void completeUpgrade() {
@@ -52,7 +52,7 @@ final class RingHolderTest {
   }
 
   private Topology afterRestart() {
-    return new RingHolder(SELF, file).topology();
+    return new RingHolder(SELF, file, Runnable::run).topology();
   }
 
   @Test
@@ -91,7 +91,8 @@ final class RingHolderTest {
     rings.offer(TopologyCodec.encode(concurrentPlan().cancel(OTHER)));
     rings.offer(TopologyCodec.encode(older, Donors.of(List.of(OTHER))));
 
-    assertThat(new RingHolder(SELF, file).donors().active()).containsExactly(OTHER, DONOR);
+    assertThat(new RingHolder(SELF, file, Runnable::run).donors().active())
+        .containsExactly(OTHER, DONOR);
     assertThat(afterRestart().epoch()).isGreaterThan(older.epoch());
   }
 
@@ -117,7 +118,7 @@ final class RingHolderTest {
 
     rings.propose(WINNER);
 
-    assertThat(new RingHolder(SELF, file).donors()).isEqualTo(carried);
+    assertThat(new RingHolder(SELF, file, Runnable::run).donors()).isEqualTo(carried);
   }
 
   @Test
@@ -133,14 +134,14 @@ final class RingHolderTest {
   @ValueSource(ints = {ClusterVersion.PREVIOUS, ClusterVersion.CURRENT})
   void followersAreSavedWithTheWinningRingWhateverTheLosingOneRecorded(int losingVersion) {
     KeptInMemory saved = new KeptInMemory();
-    RingHolder holder = new RingHolder(SELF, saved);
+    RingHolder holder = new RingHolder(SELF, saved, Runnable::run);
     holder.propose(OLD.with(ClusterIdentity.of(SELF, losingVersion)));
     holder.record(ended(DONOR));
     holder.followedBy(_ -> List.of(DONOR));
 
     holder.propose(WINNER);
 
-    assertThat(new RingHolder(SELF, saved).donors().active()).containsExactly(DONOR);
+    assertThat(new RingHolder(SELF, saved, Runnable::run).donors().active()).containsExactly(DONOR);
   }
 
   private static Donors ended(NodeId donor) {
@@ -150,14 +151,14 @@ final class RingHolderTest {
   @Test
   void theDiskFormatRisesBeforeTheVersionIsVisibleAndAfterARestart() {
     KeptInMemory saved = new KeptInMemory();
-    RingHolder holder = new RingHolder(SELF, saved);
+    RingHolder holder = new RingHolder(SELF, saved, Runnable::run);
     List<Integer> versionsAtUpgrade = new ArrayList<>();
     holder.upgradesFormatWith(() -> versionsAtUpgrade.add(holder.clusterVersion()));
     holder.propose(OLD);
     assertThat(versionsAtUpgrade).isEmpty();
 
     holder.propose(Topology.of(OLD).with(UPGRADED, SELF));
-    RingHolder restarted = new RingHolder(SELF, saved);
+    RingHolder restarted = new RingHolder(SELF, saved, Runnable::run);
     restarted.upgradesFormatWith(() -> versionsAtUpgrade.add(restarted.clusterVersion()));
 
     assertThat(versionsAtUpgrade).containsExactly(ClusterVersion.PREVIOUS, ClusterVersion.CURRENT);

@@ -3,9 +3,12 @@ package dev.rondo.cluster.repair.antientropy;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.Scheduler;
 import dev.rondo.cluster.data.replica.Replica;
+import dev.rondo.cluster.data.vectorclock.ClockPruning;
 import dev.rondo.cluster.data.vectorclock.Deletions;
 import dev.rondo.storage.engine.DiskStore;
+import dev.rondo.storage.engine.OnLoss;
 import dev.rondo.storage.engine.StoreCeilings;
+import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.SlotLeaves;
 import dev.rondo.storage.store.StoreSettings;
@@ -47,10 +50,12 @@ public final class PurgeCeiling {
           Future<?> due = timer.schedule(task, millis, TimeUnit.MILLISECONDS);
           return () -> due.cancel(false);
         };
-    try (DiskStore store = DiskStore.open(settings, clock, new SplittableRandom(1))) {
+    try (DiskStore store =
+        DiskStore.open(settings, clock, new SplittableRandom(1), ExpiryRules.NONE, OnLoss.REFUSE)) {
       store.pauseExpiry(true);
       HybridClock time = new HybridClock(clock);
-      Replica replica = new Replica(store, clock, time, Deletions.KEEP_TOMBSTONE);
+      Replica replica =
+          new Replica(store, clock, time, Deletions.KEEP_TOMBSTONE, ClockPruning.DEFAULT);
       Purge purge = new Purge(store, 1, replica.undoWindow(), scheduler, clock::millis, 0, _ -> {});
       long tombstones = tombstones(store);
       BitSet slots = new BitSet();

@@ -7,8 +7,8 @@ import dev.rondo.cluster.data.replica.RowAges;
 import dev.rondo.cluster.data.replication.BatchCodec;
 import dev.rondo.cluster.data.replication.UnconfirmedKeys;
 import dev.rondo.cluster.data.replication.WriteService;
+import dev.rondo.cluster.data.vectorclock.ClockPruning;
 import dev.rondo.cluster.data.vectorclock.Deletions;
-import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.network.peer.InFlightLimits;
 import dev.rondo.cluster.network.peer.Requests;
 import dev.rondo.cluster.network.peer.SlotLeases;
@@ -26,11 +26,13 @@ import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.cluster.simulation.ImmediateIterations;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.engine.DiskStore;
+import dev.rondo.storage.engine.OnLoss;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.entry.StoredRow;
+import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.StoreSettings;
@@ -54,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  * A test node, number 9, that holds no key; nodes 1, 2 and 3 are the replicas of every key. Its
  * requests to them are recorded here, and the test answers them.
  */
-public final class TestPeers implements ClusterState, Transport, AutoCloseable {
+public final class TestPeers implements SettledCluster, Transport, AutoCloseable {
   public static final NodeId SELF = new NodeId(9);
   public static final List<NodeId> REPLICAS = List.of(new NodeId(1), new NodeId(2), new NodeId(3));
 
@@ -110,7 +112,12 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
     InstantSource clock = InstantSource.system();
     this.store = store;
     replica =
-        new Replica(asSeen.apply(store), clock, new HybridClock(clock), Deletions.KEEP_TOMBSTONE);
+        new Replica(
+            asSeen.apply(store),
+            clock,
+            new HybridClock(clock),
+            Deletions.KEEP_TOMBSTONE,
+            ClockPruning.DEFAULT);
     timers = new Timers(() -> nowMillis * 1_000_000, () -> {});
     requests = new Requests(this, () -> nowMillis * 1_000_000, limits, () -> {});
   }
@@ -119,7 +126,9 @@ public final class TestPeers implements ClusterState, Transport, AutoCloseable {
   public static TestPeers onDisk(Path directory) {
     StoreSettings settings =
         new StoreSettings(directory, 1, StoreSettings.Fsync.NO, CACHE_BYTES, 1 << 20, 0, 1);
-    DiskStore store = DiskStore.open(settings, InstantSource.system(), new Random(1));
+    DiskStore store =
+        DiskStore.open(
+            settings, InstantSource.system(), new Random(1), ExpiryRules.NONE, OnLoss.REFUSE);
     return new TestPeers(store, InFlightLimits.DEFAULT, UnaryOperator.identity());
   }
 

@@ -13,7 +13,6 @@ import dev.rondo.cluster.network.peer.SlotLeases;
 import dev.rondo.cluster.network.transport.Message.Status;
 import dev.rondo.cluster.network.transport.SteppedIterations;
 import dev.rondo.cluster.request.quorum.ReplicaAvailability;
-import dev.rondo.cluster.request.quorum.RequestSettings;
 import dev.rondo.storage.key.Key;
 import java.lang.reflect.InvocationHandler;
 import java.util.ArrayList;
@@ -48,7 +47,7 @@ final class WriteGroupTest {
             loop,
             new ReplicaClient(peers, peers.replica, peers.requests, peers.timers),
             (target, key, _) -> peers.hints.add(target + " " + key),
-            RequestSettings.DEFAULT.withSloppy(false).withBusyWrites(0),
+            TestSettings.of(false, 0),
             new ReplicaAvailability(peers, peers.requests, false),
             supersededFor(TestPeers.key("lost")),
             _ -> answers.add("rewritten"));

@@ -40,7 +40,9 @@ class SavedTransactionsTest {
   }
 
   private static Entry withIntent(Entry row, WriteIntent intent) {
-    return row.with(row.version().withIntent(LEASE, 20, intent));
+    return row.with(
+        row.version()
+            .withIntent(LEASE, 20, intent, region -> region == LeaseActors.regionOf(LEASE)));
   }
 
   private static SavedTransactions committed(Change.Effect... effects) {

@@ -1,5 +1,6 @@
 package dev.rondo.server.admin.backup;
 
+import dev.rondo.storage.bytes.Hashes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -8,7 +9,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.HexFormat;
 
@@ -20,7 +20,7 @@ public final class Digests {
   private Digests() {}
 
   public static String sha256(byte[] bytes) {
-    return HexFormat.of().formatHex(digest(SHA_256).digest(bytes));
+    return Hashes.hex(SHA_256, bytes);
   }
 
   public static String sha256(FilePrefix file) throws IOException {
@@ -29,7 +29,7 @@ public final class Digests {
 
   /** The header {@code Content-MD5}. */
   static String contentMd5(byte[] bytes) {
-    return Base64.getEncoder().encodeToString(digest("MD5").digest(bytes));
+    return Base64.getEncoder().encodeToString(Hashes.digest("MD5").digest(bytes));
   }
 
   /** The header {@code Content-MD5} for the first bytes of a file. */
@@ -49,7 +49,7 @@ public final class Digests {
 
   private static byte[] read(FilePrefix file, String algorithm, OutputStream copy)
       throws IOException {
-    MessageDigest digest = digest(algorithm);
+    MessageDigest digest = Hashes.digest(algorithm);
     try (InputStream in = file.open()) {
       byte[] buffer = new byte[BUFFER_BYTES];
       for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
@@ -58,13 +58,5 @@ public final class Digests {
       }
     }
     return digest.digest();
-  }
-
-  private static MessageDigest digest(String algorithm) {
-    try {
-      return MessageDigest.getInstance(algorithm);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has " + algorithm, e);
-    }
   }
 }

@@ -26,8 +26,6 @@ public record S3Endpoint(String url, String region, String caFile) {
   private static final Pattern URL =
       Pattern.compile("|https?://([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:]+])(:\\d{1,5})?(/[\\w./-]*)?");
 
-  public static final S3Endpoint DEFAULT = new S3Endpoint("", "", "");
-
   /** The message of a failure omits the URL, in case it has credentials. */
   public S3Endpoint {
     if (!URL.matcher(url).matches()) {

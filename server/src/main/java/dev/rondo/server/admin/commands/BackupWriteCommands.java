@@ -16,6 +16,7 @@ import dev.rondo.server.admin.backup.SnapshotSteps.Step;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.replies.Aggregates;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.json.Json;
 import dev.rondo.server.redis.syntax.Arguments;
@@ -115,7 +116,7 @@ final class BackupWriteCommands {
             call,
             (rows, out) -> {
               out.array(rows.size());
-              rows.forEach(row -> showFields(row, out));
+              rows.forEach(row -> Aggregates.fields(row, out));
             }));
   }
 
@@ -162,18 +163,6 @@ final class BackupWriteCommands {
     fields.put("copied-bytes", written.copiedBytes());
     fields.put("took-millis", written.tookMillis());
     fields.put("node", written.node());
-    showFields(fields, out);
-  }
-
-  private static void showFields(Map<String, Object> fields, ReplyWriter out) {
-    out.map(fields.size());
-    fields.forEach((name, value) -> {
-      out.bulk(name);
-      if (value instanceof Number number) {
-        out.integer(number.longValue());
-      } else {
-        out.bulk(value.toString());
-      }
-    });
+    Aggregates.fields(fields, out);
   }
 }

@@ -97,7 +97,7 @@ public record Headroom(Survey survey, int percent, boolean needsAnswers) impleme
     Map<NodeId, Double> average = new HashMap<>();
     survey
         .facts()
-        .forEach((node, facts) -> average.put(node, (double) size.of(facts) / slotsOf(node, ring)));
+        .forEach((node, facts) -> average.put(node, (double) size.of(facts) / ring.slotsOf(node)));
     return Math.round(
         Arrays.stream(slots)
             .mapToDouble(slot ->
@@ -106,13 +106,6 @@ public record Headroom(Survey survey, int percent, boolean needsAnswers) impleme
                     .max()
                     .orElse(0))
             .sum());
-  }
-
-  private static int slotsOf(NodeId node, Ring ring) {
-    return ring.ranges().stream()
-        .filter(range -> range.replicas().contains(node))
-        .mapToInt(range -> range.last() - range.first() + 1)
-        .sum();
   }
 
   private static long storedBytes(Facts facts, String setting) {

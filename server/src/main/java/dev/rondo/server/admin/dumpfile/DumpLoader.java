@@ -2,7 +2,6 @@ package dev.rondo.server.admin.dumpfile;
 
 import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.Keyspace;
-import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
@@ -21,7 +20,7 @@ import dev.rondo.server.redis.bulk.BatchWriter;
 import dev.rondo.server.redis.bulk.RetryPolicy;
 import dev.rondo.server.redis.rdb.DumpFile;
 import dev.rondo.server.redis.reply.RedisValue;
-import dev.rondo.server.session.ClientConnection;
+import dev.rondo.server.session.AbsentConnection;
 import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.Session;
 import dev.rondo.storage.engine.DiskStore;
@@ -35,7 +34,6 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -170,7 +168,8 @@ public final class DumpLoader implements DumpFile.Receiver {
     public void send(Key key, byte[]... command) {
       CompletableFuture<Optional<Throwable>> outcome = new CompletableFuture<>();
       inFlight.add(outcome);
-      Session session = new Session(0, new NoClient(), reportedMillis, Account.unrestricted());
+      Session session =
+          new Session(0, new AbsentConnection(""), reportedMillis, Account.unrestricted());
       session.database(key.database());
       dispatcher.run(
           dispatcher.table().command(command),
@@ -208,49 +207,6 @@ public final class DumpLoader implements DumpFile.Receiver {
     @Override
     public void disconnect() {
       inFlight.clear();
-    }
-  }
-
-  /** The commands of a load neither push to a client nor close it. */
-  private record NoClient() implements ClientConnection {
-    @Override
-    public void execute(Runnable task) {
-      task.run();
-    }
-
-    @Override
-    public void push(Consumer<ReplyWriter> message) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void closeAfterReplies() {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void closeNow() {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public String remoteAddress() {
-      return "";
-    }
-
-    @Override
-    public String localAddress() {
-      return "";
-    }
-
-    @Override
-    public long queryBufferBytes() {
-      return 0;
-    }
-
-    @Override
-    public long outputBufferBytes() {
-      return 0;
     }
   }
 }

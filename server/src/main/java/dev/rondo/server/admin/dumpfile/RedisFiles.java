@@ -4,6 +4,7 @@ import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StorageSettings;
 import dev.rondo.server.redis.rdb.DumpFile;
+import dev.rondo.storage.files.Directories;
 import dev.rondo.storage.files.DurableFiles;
 import dev.rondo.storage.files.Inventory;
 import java.io.IOException;
@@ -99,11 +100,7 @@ public final class RedisFiles {
 
   private @Nullable Path newerThanDump(Path file, Path folder) throws IOException {
     List<Path> logs = new ArrayList<>(List.of(file));
-    if (Files.isDirectory(folder)) {
-      try (Stream<Path> parts = Files.list(folder)) {
-        parts.forEach(logs::add);
-      }
-    }
+    logs.addAll(Directories.list(folder));
     for (Path log : logs) {
       if (Files.isRegularFile(log)
           && (!Files.isRegularFile(dump)

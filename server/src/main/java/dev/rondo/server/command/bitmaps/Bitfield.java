@@ -111,11 +111,6 @@ public final class Bitfield {
     return new Bitfield(operations);
   }
 
-  /** The steps, in the order they are taken. */
-  public List<Operation> operations() {
-    return operations;
-  }
-
   /** The first byte of a value that the program uses. */
   public long firstByte() {
     return operations.stream().mapToLong(Operation::offset).min().orElse(0) >> 3;

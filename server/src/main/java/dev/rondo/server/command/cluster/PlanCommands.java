@@ -11,11 +11,11 @@ import dev.rondo.cluster.placement.ring.Plan;
 import dev.rondo.cluster.placement.ring.SlotRun;
 import dev.rondo.cluster.placement.ring.Topology;
 import dev.rondo.cluster.placement.ringchange.PlanRefusedException;
-import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Background;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.replies.Aggregates;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.redis.syntax.Numbers;
 import java.util.LinkedHashMap;
@@ -124,7 +124,7 @@ final class PlanCommands {
     fields.put("rows-taken", progress.rowsTaken());
     fields.put("millis", progress.millis());
     fields.put("cluster", topology == null ? "" : topology.identity().founder().toString());
-    call.reply(out -> write(fields, out));
+    call.reply(out -> Aggregates.fields(fields, out));
   }
 
   /**
@@ -151,17 +151,5 @@ final class PlanCommands {
 
   private static String word(Enum<?> value) {
     return value.name().toLowerCase(Locale.ROOT);
-  }
-
-  private static void write(Map<String, Object> fields, ReplyWriter out) {
-    out.map(fields.size());
-    fields.forEach((name, value) -> {
-      out.bulk(name);
-      if (value instanceof Long number) {
-        out.integer(number);
-      } else {
-        out.bulk(value.toString());
-      }
-    });
   }
 }

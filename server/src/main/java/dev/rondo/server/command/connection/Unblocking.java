@@ -3,9 +3,6 @@ package dev.rondo.server.command.connection;
 /** Ends the wait of a client in a blocking command. */
 @FunctionalInterface
 public interface Unblocking {
-  /** For a node without blocked clients. */
-  Unblocking NONE = (_, _) -> false;
-
   /**
    * Ends a wait.
    *

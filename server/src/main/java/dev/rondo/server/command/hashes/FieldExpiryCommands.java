@@ -6,10 +6,10 @@ import static dev.rondo.server.command.table.CommandFlag.READONLY;
 import static dev.rondo.server.command.table.CommandFlag.WRITE;
 
 import dev.rondo.cluster.data.keyspace.Change;
-import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.replies.Aggregates;
 import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.KeySpec;
@@ -93,7 +93,7 @@ final class FieldExpiryCommands {
           FieldExpiry asked = FieldExpiry.parse(call, fromNow ? nowMillis : 0, unitMillis);
           return expire(hash, asked, nowMillis);
         },
-        FieldExpiryCommands::write);
+        Aggregates::integers);
   }
 
   private static Change<List<Integer>> expire(Hash hash, FieldExpiry asked, long nowMillis) {
@@ -154,7 +154,7 @@ final class FieldExpiryCommands {
               ? Change.edit(answers, DataType.HASH, edits).as(Events.HPERSIST)
               : Change.keep(answers);
         },
-        FieldExpiryCommands::write);
+        Aggregates::integers);
   }
 
   private static int persist(byte @Nullable [] stored, byte[] field, ElementEdits edits) {
@@ -187,10 +187,5 @@ final class FieldExpiryCommands {
     }
     long expireAt = HashFields.expireAtMillis(stored);
     return expireAt == Entry.NO_EXPIRY ? NO_EXPIRY : figure.applyAsLong(expireAt);
-  }
-
-  private static void write(List<Integer> answers, ReplyWriter out) {
-    out.array(answers.size());
-    answers.forEach(out::integer);
   }
 }

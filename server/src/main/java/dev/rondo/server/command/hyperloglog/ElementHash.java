@@ -1,5 +1,7 @@
 package dev.rondo.server.command.hyperloglog;
 
+import dev.rondo.storage.bytes.LittleEndian;
+
 /**
  * The hash of an element: MurmurHash64A (Austin Appleby's public-domain definition) with Redis's
  * seed, read as little-endian on every machine.
@@ -24,21 +26,13 @@ record ElementHash(int index, int run) {
     long hash = SEED ^ data.length * M;
     int blocks = data.length & ~7;
     for (int i = 0; i < blocks; i += 8) {
-      long word = littleEndian(data, i, 8) * M;
+      long word = LittleEndian.unsigned(data, i, 8) * M;
       hash = (hash ^ (word ^ word >>> R) * M) * M;
     }
     if (blocks < data.length) {
-      hash = (hash ^ littleEndian(data, blocks, data.length - blocks)) * M;
+      hash = (hash ^ LittleEndian.unsigned(data, blocks, data.length - blocks)) * M;
     }
     hash = (hash ^ hash >>> R) * M;
     return hash ^ hash >>> R;
-  }
-
-  private static long littleEndian(byte[] data, int from, int bytes) {
-    long word = 0;
-    for (int i = bytes - 1; i >= 0; i--) {
-      word = word << Byte.SIZE | (data[from + i] & 0xFF);
-    }
-    return word;
   }
 }

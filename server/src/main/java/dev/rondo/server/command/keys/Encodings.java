@@ -30,11 +30,6 @@ public record Encodings(
     LongSupplier setValueBytes,
     LongSupplier sortedSetEntries,
     LongSupplier sortedSetValueBytes) {
-  /** The default thresholds. */
-  public static final Encodings DEFAULTS =
-      new Encodings(
-          () -> 512, () -> 64, () -> -2, () -> 512, () -> 128, () -> 64, () -> 128, () -> 64);
-
   /** The longest string whose encoding is called embstr. */
   private static final int MAX_EMBEDDED_BYTES = 44;
 

@@ -9,6 +9,7 @@ import static dev.rondo.server.command.table.CommandGroup.RONDO;
 
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.replies.Aggregates;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.KeySpec;
 import dev.rondo.storage.entry.Entry;
@@ -57,16 +58,7 @@ public final class EntryCommand {
       out.nilArray();
       return;
     }
-    Map<String, Object> fields = fields(entry, clock.millis());
-    out.map(fields.size());
-    fields.forEach((name, value) -> {
-      out.bulk(name);
-      if (value instanceof Long number) {
-        out.integer(number);
-      } else {
-        out.bulk(value.toString());
-      }
-    });
+    Aggregates.fields(fields(entry, clock.millis()), out);
   }
 
   /** The fields of the reply, as strings and longs. */

@@ -18,17 +18,6 @@ import java.util.stream.Stream;
 public final class KeyCommands {
   private final List<CommandSpec> rows;
 
-  /** With the default thresholds of encodings; see the other constructor. */
-  public KeyCommands(
-      int databases,
-      InstantSource clock,
-      RandomGenerator random,
-      KeyHistory history,
-      Timer timer,
-      LogSync log) {
-    this(databases, Encodings.DEFAULTS, clock, random, history, timer, log, Runnable::run);
-  }
-
   /**
    * @param databases the number of databases
    * @param encodings the replies of OBJECT ENCODING

@@ -2,9 +2,9 @@ package dev.rondo.server.command.streams;
 
 import dev.rondo.cluster.data.keyspace.Change;
 import dev.rondo.cluster.data.keyspace.KeyEvent;
-import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.replies.Aggregates;
 import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.server.redis.syntax.Numbers;
 import dev.rondo.storage.stream.StreamId;
@@ -70,7 +70,7 @@ final class DeleteCommands {
           Options options = Options.parse(call, 2);
           return stream.exists() ? delete(stream, options) : Change.keep(options.noneFound());
         },
-        DeleteCommands::write);
+        Aggregates::integers);
   }
 
   private static Change<List<Integer>> delete(StreamView stream, Options options) {
@@ -102,7 +102,7 @@ final class DeleteCommands {
               ? Change.keep(options.noneFound())
               : acknowledgeAndDelete(stream, group, options);
         },
-        DeleteCommands::write);
+        Aggregates::integers);
   }
 
   /**
@@ -127,10 +127,5 @@ final class DeleteCommands {
       answers.add(isReleased ? DELETED : STILL_REFERENCED);
     }
     return edits.change(answers);
-  }
-
-  private static void write(List<Integer> answers, ReplyWriter out) {
-    out.array(answers.size());
-    answers.forEach(out::integer);
   }
 }

@@ -144,7 +144,7 @@ final class StreamIds {
       return value < 0 ? null : value;
     }
     int at = 0;
-    while (at < text.length && isBlank(text[at])) {
+    while (at < text.length && Numbers.isSpace(text[at])) {
       at++;
     }
     boolean negative = at < text.length && text[at] == '-';
@@ -167,9 +167,5 @@ final class StreamIds {
 
   private static boolean isTooLarge(long value, int nextDigit) {
     return Long.compareUnsigned(value, Long.divideUnsigned(-1L - nextDigit, 10)) > 0;
-  }
-
-  private static boolean isBlank(byte character) {
-    return character == ' ' || (character >= '\t' && character <= '\r');
   }
 }

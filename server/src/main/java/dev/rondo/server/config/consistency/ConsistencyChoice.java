@@ -17,11 +17,6 @@ public record ConsistencyChoice(@Nullable Level read, @Nullable Level write) {
   /** Reading from one replica corresponds to a stale read in Redis. */
   public static final ConsistencyChoice STALE_READS = new ConsistencyChoice(Level.Named.ONE, null);
 
-  /** Sets both levels. */
-  public static ConsistencyChoice of(Consistency consistency) {
-    return new ConsistencyChoice(consistency.read(), consistency.write());
-  }
-
   public ConsistencyChoice withRead(@Nullable Level level) {
     return new ConsistencyChoice(level, write);
   }

@@ -15,9 +15,4 @@ public record ConsistencyRule(
     String subject,
     ConsistencyChoice choice,
     @Nullable Boolean hasFinalDeletion,
-    @Nullable Boolean sumsCounters) {
-  /** A rule that only sets levels. */
-  public ConsistencyRule(String subject, ConsistencyChoice choice) {
-    this(subject, choice, null, null);
-  }
-}
+    @Nullable Boolean sumsCounters) {}

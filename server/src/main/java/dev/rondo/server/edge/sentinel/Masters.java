@@ -3,6 +3,7 @@ package dev.rondo.server.edge.sentinel;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.membership.gossip.Member;
 import dev.rondo.cluster.membership.gossip.MemberState;
+import dev.rondo.storage.bytes.SplitMix;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
@@ -86,8 +87,6 @@ public record Masters(List<Candidate> candidates, @Nullable Candidate forAll) {
 
   /** The finalizer of SplitMix64. Nodes of all versions must compute the same. */
   private static long mix(long value) {
-    long z = (value ^ (value >>> 30)) * 0xbf58476d1ce4e5b9L;
-    z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;
-    return z ^ (z >>> 31);
+    return SplitMix.mix(value - SplitMix.GAMMA);
   }
 }

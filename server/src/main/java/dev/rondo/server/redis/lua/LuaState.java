@@ -3,15 +3,13 @@ package dev.rondo.server.redis.lua;
 import dev.rondo.server.redis.lua.LuaData.Num;
 import dev.rondo.server.redis.lua.LuaData.Str;
 import dev.rondo.server.redis.lua.LuaData.Table;
+import dev.rondo.storage.bytes.Hashes;
 import java.lang.foreign.Arena;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -467,11 +465,7 @@ public final class LuaState implements AutoCloseable {
 
   /** The SHA-1 of some bytes in lower-case hexadecimal digits. */
   public static String sha1(byte[] bytes) {
-    try {
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(bytes));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-1", e);
-    }
+    return Hashes.hex("SHA-1", bytes);
   }
 
   private List<LuaData> seed(LuaArguments arguments) {

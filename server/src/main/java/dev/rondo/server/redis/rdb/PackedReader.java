@@ -1,6 +1,7 @@
 package dev.rondo.server.redis.rdb;
 
 import dev.rondo.server.redis.syntax.Numbers;
+import dev.rondo.storage.bytes.LittleEndian;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -202,12 +203,7 @@ final class PackedReader {
   private long littleEndian(int count) {
     int from = at;
     skip(count);
-    long number = 0;
-    for (int i = 0; i < count; i++) {
-      number |= (bytes[from + i] & 0xffL) << (i << 3);
-    }
-    int unused = Long.SIZE - (count << 3);
-    return number << unused >> unused;
+    return LittleEndian.signed(bytes, from, count);
   }
 
   private int readByte() {

@@ -7,6 +7,7 @@ import dev.rondo.server.redis.rdb.RestoredValue.SetValue;
 import dev.rondo.server.redis.rdb.RestoredValue.SortedSetValue;
 import dev.rondo.server.redis.rdb.RestoredValue.StreamValue;
 import dev.rondo.server.redis.rdb.RestoredValue.StringValue;
+import dev.rondo.storage.bytes.LittleEndian;
 import java.util.Iterator;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -65,11 +66,6 @@ public final class RdbPayload {
       throw new IllegalArgumentException("RDB version " + version + " is too old");
     }
     this.version = version;
-  }
-
-  /** The payload of a string. */
-  public byte[] dumpString(byte[] value) {
-    return dump(new StringValue(value));
   }
 
   /** The payload of a value. */
@@ -193,7 +189,7 @@ public final class RdbPayload {
   /** The RDB version in the footer of a payload; 0 if it has none. */
   public static int versionOf(byte[] payload) {
     int footer = payload.length - FOOTER_BYTES;
-    return footer < 0 ? 0 : (int) readFooter(payload, footer, VERSION_BYTES);
+    return footer < 0 ? 0 : (int) LittleEndian.unsigned(payload, footer, VERSION_BYTES);
   }
 
   /** Whether a payload may be that of a collection. */
@@ -231,18 +227,10 @@ public final class RdbPayload {
       throw BadPayloadException.versionOrChecksum();
     }
     int crcStart = footer + VERSION_BYTES;
-    if (readFooter(payload, footer, VERSION_BYTES) > VALKEY_9_VERSION
-        || readFooter(payload, crcStart, CRC_BYTES) != Crc64.of(payload, 0, crcStart)) {
+    if (LittleEndian.unsigned(payload, footer, VERSION_BYTES) > VALKEY_9_VERSION
+        || LittleEndian.unsigned(payload, crcStart, CRC_BYTES) != Crc64.of(payload, 0, crcStart)) {
       throw BadPayloadException.versionOrChecksum();
     }
     return new RdbReader(payload, 0, footer);
-  }
-
-  private static long readFooter(byte[] payload, int from, int count) {
-    long number = 0;
-    for (int i = count - 1; i >= 0; i--) {
-      number = number << 8 | (payload[from + i] & 0xff);
-    }
-    return number;
   }
 }

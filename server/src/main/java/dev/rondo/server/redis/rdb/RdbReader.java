@@ -1,6 +1,7 @@
 package dev.rondo.server.redis.rdb;
 
 import dev.rondo.server.redis.syntax.Numbers;
+import dev.rondo.storage.bytes.LittleEndian;
 import java.util.Arrays;
 
 /**
@@ -134,12 +135,8 @@ final class RdbReader {
   /** Reads a signed integer. */
   long readLittleEndian(int count) {
     need(count);
-    long number = 0;
-    for (int i = 0; i < count; i++) {
-      number |= (bytes[at++] & 0xffL) << (i << 3);
-    }
-    int unused = Long.SIZE - (count << 3);
-    return number << unused >> unused;
+    at += count;
+    return LittleEndian.signed(bytes, at - count, count);
   }
 
   /**

@@ -212,7 +212,8 @@ public final class Numbers {
     return Double.isInfinite(value) != parsed.isInfinite() || (value == 0) != parsed.isZero();
   }
 
-  private static boolean isSpace(byte b) {
+  /** Whether C's {@code isspace} accepts a character. */
+  public static boolean isSpace(byte b) {
     return b == ' ' || (b >= '\t' && b <= '\r');
   }
 

@@ -57,11 +57,6 @@ public final class TrackedKeys implements PutListener, ReadTracker {
   private volatile boolean broadcasting;
   private volatile Consumer<Runnable> others = Runnable::run;
 
-  /** For a single node. */
-  public TrackedKeys(Sessions sessions, IntSupplier maxKeys) {
-    this(sessions, maxKeys, () -> 0, () -> 0, 0);
-  }
-
   /**
    * @param maxKeys how many keys are remembered at most, 0 for no limit
    * @param hybridClock the present hybrid time; always 0 if changes are reported at once

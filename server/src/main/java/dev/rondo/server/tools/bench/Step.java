@@ -1,9 +1,7 @@
 package dev.rondo.server.tools.bench;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import dev.rondo.storage.bytes.Hashes;
 import java.util.Collections;
-import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,12 +21,7 @@ final class Step {
   /** A Lua script with one key and one argument. */
   record Script(String source, String sha1) {
     static Script of(String source) {
-      try {
-        byte[] digest = MessageDigest.getInstance("SHA-1").digest(Workload.bytes(source));
-        return new Script(source, HexFormat.of().formatHex(digest));
-      } catch (NoSuchAlgorithmException e) {
-        throw new IllegalStateException("every Java has SHA-1", e);
-      }
+      return new Script(source, Hashes.hex("SHA-1", Workload.bytes(source)));
     }
 
     Step call(String key, String argument) {

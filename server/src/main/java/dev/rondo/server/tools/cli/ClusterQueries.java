@@ -1,6 +1,7 @@
 package dev.rondo.server.tools.cli;
 
 import dev.rondo.server.redis.reply.RedisValue;
+import dev.rondo.server.tools.client.ServerInfo;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,7 +24,7 @@ final class ClusterQueries {
 
   /** The fields of CLUSTER INFO. */
   Map<String, String> info() throws IOException, InterruptedException {
-    return colonFields(ask(List.of("CLUSTER", "INFO")).toString());
+    return ServerInfo.fieldsOf(ask(List.of("CLUSTER", "INFO")).toString());
   }
 
   /** The fields of each node in CLUSTER MEMBERS, in the order of addresses. */
@@ -51,7 +52,7 @@ final class ClusterQueries {
   }
 
   boolean isCluster() throws IOException, InterruptedException {
-    Map<String, String> info = colonFields(ask(List.of("INFO", "cluster")).toString());
+    Map<String, String> info = ServerInfo.fieldsOf(ask(List.of("INFO", "cluster")).toString());
     return "1".equals(info.get(CLUSTER_ENABLED)) || "1".equals(info.get(AS_ONE_SERVER));
   }
 
@@ -122,7 +123,7 @@ final class ClusterQueries {
       return OptionalLong.empty();
     }
     long keys = 0;
-    for (String database : colonFields(answers.getFirst().toString()).values()) {
+    for (String database : ServerInfo.fieldsOf(answers.getFirst().toString()).values()) {
       for (String figure : List.of(database.split(","))) {
         if (figure.startsWith("keys=")) {
           keys += Long.parseLong(figure.substring("keys=".length()));
@@ -147,7 +148,7 @@ final class ClusterQueries {
       throws InterruptedException {
     try {
       RedisValue info = node.ask(host, port, List.of(question)).getFirst();
-      String count = colonFields(info.toString()).get(field);
+      String count = ServerInfo.fieldsOf(info.toString()).get(field);
       return count == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(count));
     } catch (IOException _) {
       return OptionalLong.empty();
@@ -198,17 +199,6 @@ final class ClusterQueries {
 
   private RedisValue ask(List<String> request) throws IOException, InterruptedException {
     return node.ask(List.of(request)).getFirst();
-  }
-
-  private static Map<String, String> colonFields(String text) {
-    Map<String, String> fields = new LinkedHashMap<>();
-    for (String line : text.lines().toList()) {
-      int colon = line.indexOf(':');
-      if (colon > 0) {
-        fields.put(line.substring(0, colon), line.substring(colon + 1));
-      }
-    }
-    return fields;
   }
 
   /** A map's fields as strings and numbers. */

@@ -81,7 +81,7 @@ final class RebalanceCommand implements Callable<Integer> {
       Map<String, Object> row = ClusterQueries.plain(share);
       members.stream()
           .filter(member -> Objects.equals(member.get("id"), row.get("id")))
-          .forEach(member -> row.put("address", address(member)));
+          .forEach(member -> row.put("address", AddressText.of(member)));
       rows.add(row);
     }
     show(preview, rows);
@@ -120,14 +120,10 @@ final class RebalanceCommand implements Callable<Integer> {
 
   private static String idOf(String name, List<Map<String, Object>> members) {
     return members.stream()
-        .filter(member -> address(member).equals(name))
+        .filter(member -> AddressText.of(member).equals(name))
         .map(member -> String.valueOf(member.get("id")))
         .findFirst()
         .orElse(name);
-  }
-
-  private static String address(Map<String, Object> member) {
-    return AddressText.text(String.valueOf(member.get("ip")), String.valueOf(member.get("port")));
   }
 
   /**
@@ -149,12 +145,12 @@ final class RebalanceCommand implements Callable<Integer> {
     }
     long weight =
         members.stream()
-            .filter(member -> loads.containsKey(address(member)))
+            .filter(member -> loads.containsKey(AddressText.of(member)))
             .mapToLong(RebalanceCommand::weight)
             .sum();
     Map<String, Integer> wanted = new LinkedHashMap<>();
     for (Map<String, Object> member : members) {
-      long own = loads.getOrDefault(address(member), 0L);
+      long own = loads.getOrDefault(AddressText.of(member), 0L);
       if (own > 0) {
         double busyness = ((double) own / weight(member)) / ((double) load / weight);
         double factor = Math.clamp(1 / busyness, 0.5, 2);

@@ -65,17 +65,13 @@ final class RingCommand implements Callable<Integer> {
   private static Map<String, Object> replica(Map<String, Object> node) {
     Map<String, Object> replica = new LinkedHashMap<>();
     replica.put("id", node.getOrDefault("id", ""));
-    replica.put("address", address(node));
+    replica.put("address", AddressText.of(node));
     replica.put("health", node.getOrDefault("health", ""));
     return replica;
   }
 
   private static String shown(Map<String, Object> node) {
     Object health = node.getOrDefault("health", "");
-    return address(node) + (ONLINE.equals(health) ? "" : " (" + health + ")");
-  }
-
-  private static String address(Map<String, Object> node) {
-    return AddressText.text(String.valueOf(node.get("ip")), String.valueOf(node.get("port")));
+    return AddressText.of(node) + (ONLINE.equals(health) ? "" : " (" + health + ")");
   }
 }

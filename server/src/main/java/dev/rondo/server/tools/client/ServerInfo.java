@@ -2,7 +2,7 @@ package dev.rondo.server.tools.client;
 
 import dev.rondo.server.redis.rdb.RdbPayload;
 import java.io.IOException;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -19,15 +19,20 @@ public record ServerInfo(Map<String, String> fields, boolean listsDatabases) {
   private static final int ANY_RDB_VERSION = Integer.MAX_VALUE;
 
   public static ServerInfo ask(RedisConnection connection) throws IOException {
-    Map<String, String> fields = new HashMap<>();
     String text = connection.call("INFO").toString();
+    return new ServerInfo(Map.copyOf(fieldsOf(text)), text.contains("# Keyspace"));
+  }
+
+  /** The lines {@code name:value} of a reply, in their order. */
+  public static Map<String, String> fieldsOf(String text) {
+    Map<String, String> fields = new LinkedHashMap<>();
     for (String line : text.lines().toList()) {
       int colon = line.indexOf(':');
       if (colon > 0) {
         fields.put(line.substring(0, colon), line.substring(colon + 1));
       }
     }
-    return new ServerInfo(Map.copyOf(fields), text.contains("# Keyspace"));
+    return fields;
   }
 
   /** A field; empty if it is missing. */

@@ -9,7 +9,7 @@ package dev.rondo.server.tools.sizing;
  */
 public record Costs(Cost read, Cost write, RateCurve curve) {
   /** The mix of {@code rondo bench} has five reads for each write. */
-  private static final double READ_SHARE = 5.0 / 6;
+  static final double READ_SHARE = 5.0 / 6;
 
   private static final double MICROS_PER_SECOND = 1e6;
 
@@ -79,12 +79,6 @@ public record Costs(Cost read, Cost write, RateCurve curve) {
   /** The low end of the costs: requests get cheaper along the rate curve. */
   public Costs lowEnd() {
     return new Costs(Cost.whenBusy(read.busyMicros()), Cost.whenBusy(write.busyMicros()), curve);
-  }
-
-  /** The CPU time of a request that these costs predict for another run. */
-  public double predict(Run run) {
-    Prices prices = prices(run.traffic());
-    return READ_SHARE * prices.read() + (1 - READ_SHARE) * prices.write();
   }
 
   Prices prices(PeerTraffic traffic) {

@@ -36,7 +36,7 @@ final class NodeBackupsTest {
 
   private NodeBackups backups(String allowed, Executor executor) {
     return new NodeBackups(
-        new BackupTarget(allowed, S3Endpoint.DEFAULT),
+        new BackupTarget(allowed, new S3Endpoint("", "", "")),
         new BackupWriter(directory.resolve("staging"), node, new SettableClock()),
         executor,
         completed::incrementAndGet);
@@ -81,14 +81,14 @@ final class NodeBackupsTest {
   @ParameterizedTest
   @ValueSource(strings = {"..", "x/../../y", "/etc", "s3://other/p", "s3://bucket/prefix2"})
   void nothingIsWrittenOutsideThePrefix(String where) {
-    BackupTarget target = new BackupTarget("s3://bucket/prefix", S3Endpoint.DEFAULT);
+    BackupTarget target = new BackupTarget("s3://bucket/prefix", new S3Endpoint("", "", ""));
     assertThat(target.resolve("weekly")).isEqualTo("s3://bucket/prefix/weekly/");
     assertThatThrownBy(() -> target.resolve(where)).isInstanceOf(BackupException.class);
   }
 
   @Test
   void credentialsInAUrlAreRefusedAndNotRepeated() {
-    assertThatThrownBy(() -> new BackupTarget("s3://id:hush@bucket/x", S3Endpoint.DEFAULT))
+    assertThatThrownBy(() -> new BackupTarget("s3://id:hush@bucket/x", new S3Endpoint("", "", "")))
         .isInstanceOf(BackupException.class)
         .hasMessageNotContaining("hush");
     assertThatThrownBy(() -> new S3Endpoint("http://id:hush@127.0.0.1", "", ""))

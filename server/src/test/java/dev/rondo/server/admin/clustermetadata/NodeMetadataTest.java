@@ -24,8 +24,8 @@ class NodeMetadataTest {
 
   private void exchange() {
     one.save();
-    two.merge(one.items());
-    one.merge(two.items());
+    two.merge(one.items(), two.joins());
+    one.merge(two.items(), one.joins());
     assertThat(one.items()).isEqualTo(two.items());
   }
 

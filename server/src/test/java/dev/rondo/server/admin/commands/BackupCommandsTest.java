@@ -46,7 +46,7 @@ final class BackupCommandsTest {
             new BackupCommands(
                     new NodeBackups(
                         new BackupTarget(
-                            directory.resolve("backups").toString(), S3Endpoint.DEFAULT),
+                            directory.resolve("backups").toString(), new S3Endpoint("", "", "")),
                         new BackupWriter(
                             directory.resolve("staging"),
                             new FakeSource("000000000000000a", "a"),

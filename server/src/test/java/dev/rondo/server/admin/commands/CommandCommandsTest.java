@@ -8,7 +8,6 @@ import dev.rondo.server.command.Clients;
 import dev.rondo.server.command.Clients.Client;
 import dev.rondo.server.command.bitmaps.BitmapCommands;
 import dev.rondo.server.command.connection.ConnectionCommands;
-import dev.rondo.server.command.connection.Unblocking;
 import dev.rondo.server.command.consistency.ConsistencyCommands;
 import dev.rondo.server.command.strings.StringCommands;
 import dev.rondo.server.command.table.CommandSpec;
@@ -35,11 +34,11 @@ final class CommandCommandsTest {
                     16,
                     clients.users,
                     clients.sessions,
-                    new TrackedKeys(clients.sessions, () -> 0),
+                    new TrackedKeys(clients.sessions, () -> 0, () -> 0, () -> 0, 0),
                     clients.monitors,
                     clients.subscriptions,
                     clients.pause,
-                    Unblocking.NONE,
+                    (_, _) -> false,
                     clients.clock)
                 .rows(),
             new StringCommands(() -> MAX_VALUE_BYTES).rows(),

@@ -8,6 +8,8 @@ import dev.rondo.server.command.CommandHarness.SettableClock;
 import dev.rondo.server.command.strings.StringCommands;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.engine.DiskStore;
+import dev.rondo.storage.engine.OnLoss;
+import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.StoreSettings;
 import java.io.IOException;
@@ -145,6 +147,8 @@ final class PersistenceCommandsTest {
         new StoreSettings(
             data, CommandHarness.DATABASES, StoreSettings.Fsync.NO, 1 << 20, 1 << 20, 0, 1),
         clock,
-        new Random(1));
+        new Random(1),
+        ExpiryRules.NONE,
+        OnLoss.REFUSE);
   }
 }

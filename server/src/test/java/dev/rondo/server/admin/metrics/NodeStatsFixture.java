@@ -143,7 +143,6 @@ final class NodeStatsFixture {
         208,
         209,
         210,
-        1_700_000_089_000L,
         true,
         new Compression.Stats(3.25, 2048 * MB, 2, 7, false));
   }

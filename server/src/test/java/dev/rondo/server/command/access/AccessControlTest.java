@@ -9,7 +9,6 @@ import dev.rondo.server.command.Background;
 import dev.rondo.server.command.Clients;
 import dev.rondo.server.command.Clients.Client;
 import dev.rondo.server.command.connection.ConnectionCommands;
-import dev.rondo.server.command.connection.Unblocking;
 import dev.rondo.server.command.geo.GeoCommands;
 import dev.rondo.server.command.pubsub.Broadcast;
 import dev.rondo.server.command.pubsub.PubSubCommands;
@@ -47,11 +46,11 @@ final class AccessControlTest {
                     16,
                     clients.users,
                     clients.sessions,
-                    new TrackedKeys(clients.sessions, () -> 0),
+                    new TrackedKeys(clients.sessions, () -> 0, () -> 0, () -> 0, 0),
                     clients.monitors,
                     clients.subscriptions,
                     clients.pause,
-                    Unblocking.NONE,
+                    (_, _) -> false,
                     clients.clock)
                 .rows(),
             new MonitorCommand(clients.monitors).rows(),

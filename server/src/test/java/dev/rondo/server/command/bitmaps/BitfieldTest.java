@@ -1,6 +1,7 @@
 package dev.rondo.server.command.bitmaps;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.server.redis.syntax.Arguments;
@@ -163,7 +164,7 @@ class BitfieldTest {
 
   @Test
   void offsetsStayInsideTheLongestValue() {
-    assertThat(Bitfield.parse(arguments("GET u8 79"), 10).operations()).hasSize(1);
+    assertThatCode(() -> Bitfield.parse(arguments("GET u8 79"), 10)).doesNotThrowAnyException();
     assertThatThrownBy(() -> Bitfield.parse(arguments("GET u8 80"), 10))
         .isInstanceOf(InvalidValueException.class)
         .hasMessage("ERR bit offset is not an integer or out of range");

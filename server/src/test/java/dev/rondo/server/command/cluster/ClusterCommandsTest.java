@@ -6,6 +6,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.replica.Replica;
+import dev.rondo.cluster.data.vectorclock.ClockPruning;
 import dev.rondo.cluster.data.vectorclock.Deletions;
 import dev.rondo.cluster.membership.gossip.MemberState;
 import dev.rondo.cluster.membership.gossip.MembershipView.Status;
@@ -27,7 +28,6 @@ import dev.rondo.server.command.CommandFacts;
 import dev.rondo.server.command.CommandHarness;
 import dev.rondo.server.command.Transcript;
 import dev.rondo.server.command.connection.ConnectionCommands;
-import dev.rondo.server.command.connection.Unblocking;
 import dev.rondo.server.command.strings.StringCommands;
 import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.server.command.table.CommandSpec;
@@ -92,7 +92,12 @@ final class ClusterCommandsTest {
                     () -> oneMasterMaps++,
                     new TestChanges(),
                     repair,
-                    new Replica(store, nodeClock, new HybridClock(nodeClock), Deletions.PURGE)
+                    new Replica(
+                            store,
+                            nodeClock,
+                            new HybridClock(nodeClock),
+                            Deletions.PURGE,
+                            ClockPruning.DEFAULT)
                         .keyspace()),
             view,
             discovery,
@@ -108,11 +113,11 @@ final class ClusterCommandsTest {
                 CommandHarness.DATABASES,
                 new Users(() -> "", () -> false),
                 new Sessions(),
-                new TrackedKeys(new Sessions(), () -> 0),
+                new TrackedKeys(new Sessions(), () -> 0, () -> 0, () -> 0, 0),
                 new Monitors(clock),
                 new Subscriptions(),
                 new ClientPause(clock),
-                Unblocking.NONE,
+                (_, _) -> false,
                 clock)
             .rows(commands::requireService));
     CommandHarness opened = CommandHarness.over(store, nodeClock, rows);

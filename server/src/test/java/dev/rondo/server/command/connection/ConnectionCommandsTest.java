@@ -45,11 +45,11 @@ final class ConnectionCommandsTest {
                 16,
                 clients.users,
                 clients.sessions,
-                new TrackedKeys(clients.sessions, () -> 0),
+                new TrackedKeys(clients.sessions, () -> 0, () -> 0, () -> 0, 0),
                 clients.monitors,
                 clients.subscriptions,
                 clients.pause,
-                Unblocking.NONE,
+                (_, _) -> false,
                 clients.clock)
             .rows(moreOfClient));
     return rows;

@@ -30,11 +30,13 @@ final class KeyTranscriptsTest {
     rows.addAll(
         new KeyCommands(
                 CommandHarness.DATABASES,
+                TestEncodings.DEFAULTS,
                 clock,
                 RandomGenerator.getDefault(),
                 _ -> 0,
                 timers,
-                timers)
+                timers,
+                Runnable::run)
             .rows());
     rows.add(CommandSpec.named("select", 2, CommandGroup.CONNECTION, KeyTranscriptsTest::select));
     harness = CommandHarness.open(rows);

@@ -46,7 +46,14 @@ final class KeysClient implements Timer, LogSync {
 
   private KeyCommands keyCommands(InstantSource instants, RandomGenerator random) {
     return new KeyCommands(
-        CommandHarness.DATABASES, instants, random, this::idleMillis, this, this);
+        CommandHarness.DATABASES,
+        TestEncodings.DEFAULTS,
+        instants,
+        random,
+        this::idleMillis,
+        this,
+        this,
+        Runnable::run);
   }
 
   /** The reply as it goes over the wire. */

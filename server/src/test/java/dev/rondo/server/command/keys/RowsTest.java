@@ -35,7 +35,14 @@ final class RowsTest {
     KeysClient node = new KeysClient();
     KeyCommands commands =
         new KeyCommands(
-            16, InstantSource.system(), RandomGenerator.getDefault(), _ -> 0, node, node);
+            16,
+            TestEncodings.DEFAULTS,
+            InstantSource.system(),
+            RandomGenerator.getDefault(),
+            _ -> 0,
+            node,
+            node,
+            Runnable::run);
     return commands.rows().stream()
         .flatMap(row -> Stream.concat(Stream.of(row), row.subcommands().values().stream()))
         .toList();

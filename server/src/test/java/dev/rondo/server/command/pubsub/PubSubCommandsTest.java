@@ -6,7 +6,6 @@ import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.Clients;
 import dev.rondo.server.command.Clients.Client;
 import dev.rondo.server.command.connection.ConnectionCommands;
-import dev.rondo.server.command.connection.Unblocking;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.session.tracking.TrackedKeys;
 import java.util.ArrayList;
@@ -36,11 +35,11 @@ class PubSubCommandsTest {
                 16,
                 with.users,
                 with.sessions,
-                new TrackedKeys(with.sessions, () -> 0),
+                new TrackedKeys(with.sessions, () -> 0, () -> 0, () -> 0, 0),
                 with.monitors,
                 with.subscriptions,
                 with.pause,
-                Unblocking.NONE,
+                (_, _) -> false,
                 with.clock)
             .rows());
     return rows;

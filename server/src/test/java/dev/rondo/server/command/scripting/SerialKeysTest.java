@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** A transaction runs at SERIAL if any key that it uses has that level. */
 final class SerialKeysTest {
-  private static final Consistency SERIAL = Consistency.QUORUM.withWrite(Named.SERIAL);
+  private static final Consistency SERIAL = new Consistency(Named.QUORUM, Named.SERIAL);
   private static final String LOCK =
       "redis.call('incr', 'runs') redis.call('publish', 'c', 'm')"
           + " return redis.pcall('setnx', 'lock:1', 'mine')";
@@ -25,8 +25,8 @@ final class SerialKeysTest {
   void setPatterns() {
     List<ConsistencyRule> patterns =
         List.of(
-            new ConsistencyRule("lock:*", new ConsistencyChoice(null, Named.SERIAL)),
-            new ConsistencyRule("all:*", new ConsistencyChoice(null, Named.ALL)));
+            new ConsistencyRule("lock:*", new ConsistencyChoice(null, Named.SERIAL), null, null),
+            new ConsistencyRule("all:*", new ConsistencyChoice(null, Named.ALL), null, null));
     node.harness.policy(
         new ConsistencyPolicy(Consistency.QUORUM, List.of(), patterns, 3, ConsistencyChoice.NONE));
   }

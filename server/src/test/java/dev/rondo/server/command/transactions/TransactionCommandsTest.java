@@ -8,9 +8,9 @@ import dev.rondo.server.command.CommandHarness;
 import dev.rondo.server.command.Transcript;
 import dev.rondo.server.command.bitmaps.BitmapCommands;
 import dev.rondo.server.command.connection.ConnectionCommands;
-import dev.rondo.server.command.connection.Unblocking;
 import dev.rondo.server.command.durability.LogSync;
 import dev.rondo.server.command.keys.KeyCommands;
+import dev.rondo.server.command.keys.TestEncodings;
 import dev.rondo.server.command.strings.StringCommands;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.session.ClientPause;
@@ -59,7 +59,14 @@ final class TransactionCommandsTest {
             new StringCommands(() -> MAX_STRING_BYTES).rows(),
             new BitmapCommands(() -> MAX_STRING_BYTES).rows(),
             new KeyCommands(
-                    CommandHarness.DATABASES, clock, new Random(1), _ -> 0, (_, _) -> {}, SYNCED)
+                    CommandHarness.DATABASES,
+                    TestEncodings.DEFAULTS,
+                    clock,
+                    new Random(1),
+                    _ -> 0,
+                    (_, _) -> {},
+                    SYNCED,
+                    Runnable::run)
                 .rows(),
             new ConnectionCommands(
                     () -> "7.2.5",
@@ -67,11 +74,11 @@ final class TransactionCommandsTest {
                     CommandHarness.DATABASES,
                     new Users(() -> "", () -> false),
                     new Sessions(),
-                    new TrackedKeys(new Sessions(), () -> 0),
+                    new TrackedKeys(new Sessions(), () -> 0, () -> 0, () -> 0, 0),
                     new Monitors(clock),
                     new Subscriptions(),
                     new ClientPause(clock),
-                    Unblocking.NONE,
+                    (_, _) -> false,
                     clock)
                 .rows(),
             new TransactionCommands().rows())

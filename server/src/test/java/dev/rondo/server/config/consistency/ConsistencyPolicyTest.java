@@ -17,11 +17,13 @@ class ConsistencyPolicyTest {
   private static final ConsistencyPolicy POLICY =
       new ConsistencyPolicy(
           Consistency.QUORUM,
-          List.of(new ConsistencyRule("ann", new ConsistencyChoice(Named.TWO, null))),
+          List.of(new ConsistencyRule("ann", new ConsistencyChoice(Named.TWO, null), null, null)),
           List.of(
-              new ConsistencyRule("sess:vip:*", new ConsistencyChoice(Named.ALL, null)),
-              new ConsistencyRule("sess:*", new ConsistencyChoice(Named.ONE, Named.ONE)),
-              new ConsistencyRule("log:*", new ConsistencyChoice(null, Named.LOCAL_ONE))),
+              new ConsistencyRule("sess:vip:*", new ConsistencyChoice(Named.ALL, null), null, null),
+              new ConsistencyRule(
+                  "sess:*", new ConsistencyChoice(Named.ONE, Named.ONE), null, null),
+              new ConsistencyRule(
+                  "log:*", new ConsistencyChoice(null, Named.LOCAL_ONE), null, null)),
           3,
           ConsistencyChoice.NONE);
 
@@ -67,7 +69,9 @@ class ConsistencyPolicyTest {
         new ConsistencyPolicy(
             Consistency.QUORUM,
             List.of(),
-            List.of(new ConsistencyRule("lock:*", new ConsistencyChoice(null, Named.SERIAL))),
+            List.of(
+                new ConsistencyRule(
+                    "lock:*", new ConsistencyChoice(null, Named.SERIAL), null, null)),
             3,
             ConsistencyChoice.NONE);
     ConsistencyChoice one = new ConsistencyChoice(Named.ONE, Named.ONE);
@@ -80,8 +84,8 @@ class ConsistencyPolicyTest {
   void showsSerialForKeysOfSerialAndAll() {
     List<ConsistencyRule> patterns =
         List.of(
-            new ConsistencyRule("all:*", new ConsistencyChoice(null, Named.ALL)),
-            new ConsistencyRule("lock:*", new ConsistencyChoice(null, Named.SERIAL)));
+            new ConsistencyRule("all:*", new ConsistencyChoice(null, Named.ALL), null, null),
+            new ConsistencyRule("lock:*", new ConsistencyChoice(null, Named.SERIAL), null, null));
     ConsistencyPolicy policy =
         new ConsistencyPolicy(Consistency.QUORUM, List.of(), patterns, 3, ConsistencyChoice.NONE);
     assertThat(policy.write(keys("all:1 lock:1")))
@@ -118,7 +122,7 @@ class ConsistencyPolicyTest {
             List.of(),
             List.of(
                 new ConsistencyRule("cart:*", ConsistencyChoice.NONE, false, null),
-                new ConsistencyRule("*", new ConsistencyChoice(Named.ONE, Named.ONE)),
+                new ConsistencyRule("*", new ConsistencyChoice(Named.ONE, Named.ONE), null, null),
                 new ConsistencyRule("*:*", ConsistencyChoice.NONE, true, null),
                 new ConsistencyRule("sess:*", ConsistencyChoice.NONE, null, false),
                 new ConsistencyRule("*:1", ConsistencyChoice.NONE, null, true)),

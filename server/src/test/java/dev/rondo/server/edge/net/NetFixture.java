@@ -6,6 +6,7 @@ import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.Keyspace;
 import dev.rondo.cluster.data.replica.Replica;
+import dev.rondo.cluster.data.vectorclock.ClockPruning;
 import dev.rondo.cluster.data.vectorclock.Deletions;
 import dev.rondo.cluster.network.netty.CommitGate;
 import dev.rondo.cluster.network.netty.LoopBalancer;
@@ -165,7 +166,8 @@ final class NetFixture implements AutoCloseable {
                     row("join", 1, call -> call.replyAlways(out -> out.simple("joined"))),
                     CommandSpec.named("publish", 1, CommandGroup.PUBSUB, Invocation::replyOk),
                     row("bye", 1, NetFixture::bye))),
-            new Replica(store, clock, new HybridClock(clock), Deletions.PURGE).keyspace(),
+            new Replica(store, clock, new HybridClock(clock), Deletions.PURGE, ClockPruning.DEFAULT)
+                .keyspace(),
             CommandChecks.withoutLimits(pause, clock),
             new CommandReports(
                 CommandObserver.NONE,

@@ -7,6 +7,7 @@ import dev.rondo.cluster.data.keyspace.Change;
 import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.Update;
 import dev.rondo.cluster.data.replica.Replica;
+import dev.rondo.cluster.data.vectorclock.ClockPruning;
 import dev.rondo.cluster.data.vectorclock.Deletions;
 import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.server.command.Bytes;
@@ -38,7 +39,8 @@ final class AwaitedKeysTest {
   @BeforeEach
   void open() {
     store = HeapStores.open(1 << 20, clock, 1);
-    replica = new Replica(store, clock, new HybridClock(clock), Deletions.PURGE);
+    replica =
+        new Replica(store, clock, new HybridClock(clock), Deletions.PURGE, ClockPruning.DEFAULT);
     awaited = new AwaitedKeys(this::schedule, replica);
     replica.listener(awaited);
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.cluster.async.Scheduler;
 import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.replica.Replica;
+import dev.rondo.cluster.data.vectorclock.ClockPruning;
 import dev.rondo.cluster.data.vectorclock.Deletions;
 import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.resp.InlineArguments;
@@ -68,7 +69,8 @@ final class BlockedClientsTest {
   @BeforeEach
   void open() {
     store = HeapStores.open(1 << 20, clock, 1);
-    replica = new Replica(store, clock, new HybridClock(clock), Deletions.PURGE);
+    replica =
+        new Replica(store, clock, new HybridClock(clock), Deletions.PURGE, ClockPruning.DEFAULT);
     use(0);
   }
 

@@ -3,8 +3,8 @@ package dev.rondo.server.keyspace.events;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.network.transport.NodeAddress;
+import dev.rondo.cluster.request.coordinator.SettledCluster;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.SingleElement;
@@ -36,7 +36,7 @@ final class ClusterExpiryPublisherTest {
   private final List<Key> toldLater = new ArrayList<>();
 
   /** Every slot's writes are ordered by the former node, and by this one when that is gone. */
-  private final class View implements ClusterState {
+  private final class View implements SettledCluster {
     @Override
     public NodeId self() {
       return SELF;

@@ -7,6 +7,7 @@ import dev.rondo.cluster.data.keyspace.Change;
 import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.Update;
 import dev.rondo.cluster.data.replica.Replica;
+import dev.rondo.cluster.data.vectorclock.ClockPruning;
 import dev.rondo.cluster.data.vectorclock.Deletions;
 import dev.rondo.cluster.simulation.HeapStores;
 import dev.rondo.server.command.CommandHarness.SettableClock;
@@ -52,7 +53,8 @@ class MaxMemoryTest {
   @BeforeEach
   void open() {
     store = HeapStores.open(CACHE_BYTES, clock, 1);
-    keyspace = new Replica(store, clock, new HybridClock(clock), Deletions.PURGE);
+    keyspace =
+        new Replica(store, clock, new HybridClock(clock), Deletions.PURGE, ClockPruning.DEFAULT);
     maxMemory =
         new MaxMemory(
             store,

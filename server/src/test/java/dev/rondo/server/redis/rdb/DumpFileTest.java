@@ -141,7 +141,7 @@ class DumpFileTest {
   @Test
   void writerReplacesAFileOnlyWhenItIsComplete() throws IOException {
     Path file = Files.writeString(directory.resolve("dump.rdb"), "earlier");
-    byte[] value = new RdbPayload().dumpString(new byte[] {'v'});
+    byte[] value = new RdbPayload().dump(new StringValue(new byte[] {'v'}));
     try (DumpWriter abandoned = new DumpWriter(file, TargetServer.REDIS_7_4)) {
       abandoned.key(new Key(0, new byte[1]), value, Entry.NO_EXPIRY);
     }

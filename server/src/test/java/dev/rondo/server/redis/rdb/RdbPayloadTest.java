@@ -151,7 +151,7 @@ class RdbPayloadTest {
     String[] fields = row.split("\\|", -1);
     byte[] value = HexFormat.of().parseHex(fields[0].strip());
     byte[] payload = HexFormat.of().parseHex(fields[1].strip());
-    assertThat(version10.dumpString(value)).isEqualTo(payload);
+    assertThat(version10.dump(new StringValue(value))).isEqualTo(payload);
     assertThat(restored(payload)).isEqualTo(value);
   }
 
@@ -160,7 +160,7 @@ class RdbPayloadTest {
   void dumpsAndRestoresLongValues(String row) {
     String[] fields = row.split("\\|", -1);
     byte[] value = longValue(fields[0].strip(), Integer.parseInt(fields[1].strip()));
-    byte[] payload = version10.dumpString(value);
+    byte[] payload = version10.dump(new StringValue(value));
     byte[] checksum = Arrays.copyOfRange(payload, payload.length - 8, payload.length);
     assertThat(payload).hasSize(Integer.parseInt(fields[2].strip()));
     assertThat(HexFormat.of().formatHex(checksum)).isEqualTo(fields[3].strip());
@@ -183,7 +183,7 @@ class RdbPayloadTest {
 
   @Test
   void writesTheVersionItWasMadeFor() {
-    byte[] payload = new RdbPayload(11).dumpString(ascii("a"));
+    byte[] payload = new RdbPayload(11).dump(new StringValue(ascii("a")));
     assertThat(payload).startsWith(0, 1, 'a', 11, 0).hasSize(13);
     assertThat(restored(payload)).isEqualTo(ascii("a"));
     assertThatThrownBy(() -> new RdbPayload(7)).isInstanceOf(IllegalArgumentException.class);
@@ -231,13 +231,13 @@ class RdbPayloadTest {
     Random random = new Random(42);
     for (int i = 0; i < 5_000; i++) {
       byte[] value = LzfTest.sample(random);
-      assertThat(restored(version10.dumpString(value))).isEqualTo(value);
+      assertThat(restored(version10.dump(new StringValue(value)))).isEqualTo(value);
     }
   }
 
   @Test
   void anyFlippedBitIsNoticed() {
-    byte[] payload = version10.dumpString(ascii("session"));
+    byte[] payload = version10.dump(new StringValue(ascii("session")));
     for (int bit = 0; bit < payload.length * 8; bit++) {
       byte[] damaged = payload.clone();
       damaged[bit / 8] ^= (byte) (1 << bit % 8);
@@ -247,7 +247,7 @@ class RdbPayloadTest {
 
   @Test
   void zeroChecksumIsRefused() {
-    byte[] payload = version10.dumpString(ascii("a"));
+    byte[] payload = version10.dump(new StringValue(ascii("a")));
     Arrays.fill(payload, payload.length - 8, payload.length, (byte) 0);
     assertRefused(payload, WRONG_CHECKSUM);
   }
@@ -312,7 +312,7 @@ class RdbPayloadTest {
   void damagedBodiesAreRefusedOrRestoredWithinBounds() {
     Random random = new Random(7);
     for (int i = 0; i < Effort.of(3_000, 20_000); i++) {
-      byte[] dump = version10.dumpString(LzfTest.sample(random));
+      byte[] dump = version10.dump(new StringValue(LzfTest.sample(random)));
       byte[] body = Arrays.copyOf(dump, dump.length - 10);
       for (int flips = random.nextInt(4); flips >= 0 && body.length > 1; flips--) {
         body[1 + random.nextInt(Math.min(8, body.length - 1))] ^= (byte) (1 << random.nextInt(8));

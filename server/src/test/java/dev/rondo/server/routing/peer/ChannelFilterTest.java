@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.command.Bytes;
-import dev.rondo.server.routing.ForwardedConnection;
+import dev.rondo.server.session.AbsentConnection;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.SubscriptionKind;
 import dev.rondo.server.session.Subscriptions;
@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ChannelFilterTest {
   private final Subscriptions subscriptions = new Subscriptions();
   private final Session client =
-      new Session(1, new ForwardedConnection("client:1"), 0, Account.unrestricted());
+      new Session(1, new AbsentConnection("client:1"), 0, Account.unrestricted());
 
   private ChannelFilter received() {
     return ForwardReplyCodec.decodeFilter(

@@ -350,7 +350,7 @@ final class ForwardCodecTest {
     assertThat(ForwardCodec.decode(bytes, limits)).isNotNull();
     for (RequestLimits tighter :
         List.of(
-            limits.withMaxArguments(2),
+            new RequestLimits(limits.maxBulkBytes(), 2, limits.maxRequestBytes()),
             limits.withMaxBulkBytes(2),
             limits.withMaxRequestBytes(3))) {
       assertThatThrownBy(() -> ForwardCodec.decode(bytes, tighter))

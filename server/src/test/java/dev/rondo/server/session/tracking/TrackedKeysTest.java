@@ -30,7 +30,7 @@ final class TrackedKeysTest {
 
   private final Sessions sessions = new Sessions();
   private int maxKeys;
-  private final TrackedKeys tracked = new TrackedKeys(sessions, () -> maxKeys);
+  private final TrackedKeys tracked = new TrackedKeys(sessions, () -> maxKeys, () -> 0, () -> 0, 0);
 
   /** A client with what it was pushed, in RESP2's form: {@code *2 invalidate *1 k}. */
   private final class Client {

@@ -8,6 +8,7 @@ import dev.rondo.server.command.CommandHarness.SettableClock;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.engine.DiskStore;
+import dev.rondo.storage.engine.OnLoss;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Elements;
@@ -15,6 +16,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.StoreSettings;
@@ -95,7 +97,8 @@ final class RestoreTest {
     Path copy = directory.resolve("copy" + nodes++);
     StoreSettings settings =
         new StoreSettings(data, 16, StoreSettings.Fsync.NO, 1 << 20, 8 << 20, 0, 1);
-    try (DiskStore store = DiskStore.open(settings, clock, new Random(nodes))) {
+    try (DiskStore store =
+        DiskStore.open(settings, clock, new Random(nodes), ExpiryRules.NONE, OnLoss.REFUSE)) {
       store.pauseExpiry(true);
       filling.fill(new Node(store));
       OwnedSlots.addedTo(store::checkpoint, () -> owned).accept(copy);

@@ -62,8 +62,9 @@ class CostsTest {
       int nodes, int loops, int copies, boolean clusterClients, double rate, double micros) {
     Costs.Run run = new Costs.Run(nodes, loops, copies, clusterClients, rate, micros, 2000, 1);
 
-    assertThat(Costs.of(run, CURVE).predict(run)).isCloseTo(micros, within(1e-6));
-    assertThat(Costs.of(run, CURVE).lowEnd().predict(run)).isCloseTo(micros, within(1e-6));
+    assertThat(Predictions.micros(Costs.of(run, CURVE), run)).isCloseTo(micros, within(1e-6));
+    assertThat(Predictions.micros(Costs.of(run, CURVE).lowEnd(), run))
+        .isCloseTo(micros, within(1e-6));
   }
 
   @Test
@@ -71,24 +72,26 @@ class CostsTest {
     Costs costs = Costs.of(new Costs.Run(1, 1, 1, false, 5_000, 32, 2000, 1), CURVE);
     Costs.Run busier = new Costs.Run(1, 1, 1, false, 60_000, 17, 2000, 1);
 
-    assertThat(costs.predict(busier)).isCloseTo(32, within(1e-6));
-    assertThat(costs.lowEnd().predict(busier)).isLessThan(25);
+    assertThat(Predictions.micros(costs, busier)).isCloseTo(32, within(1e-6));
+    assertThat(Predictions.micros(costs.lowEnd(), busier)).isLessThan(25);
   }
 
   @Test
   void theLowEndFallsToTheBusiestMeasurementAndNoFurther() {
     Costs low = Costs.of(three(10_000, 122), CURVE).lowEnd();
 
-    assertThat(low.predict(three(20_000, 0))).isCloseTo(72, within(1e-6));
-    assertThat(low.predict(three(200_000, 0))).isCloseTo(72, within(1e-6));
+    assertThat(Predictions.micros(low, three(20_000, 0))).isCloseTo(72, within(1e-6));
+    assertThat(Predictions.micros(low, three(200_000, 0))).isCloseTo(72, within(1e-6));
   }
 
   @Test
   void halfTheMeasuredCostHalvesThePrediction() {
     Costs.Run large = new Costs.Run(20, 7, 3, false, 1_200_000, 0, 2000, 1);
 
-    assertThat(Costs.of(three(10_000, 61), CURVE).lowEnd().predict(large))
-        .isCloseTo(Costs.of(three(10_000, 122), CURVE).lowEnd().predict(large) / 2, within(1e-6));
+    assertThat(Predictions.micros(Costs.of(three(10_000, 61), CURVE).lowEnd(), large))
+        .isCloseTo(
+            Predictions.micros(Costs.of(three(10_000, 122), CURVE).lowEnd(), large) / 2,
+            within(1e-6));
   }
 
   @Test
@@ -115,7 +118,7 @@ class CostsTest {
       int nodes, boolean clusterClients, double rate, double micros) {
     Costs.Run other = new Costs.Run(nodes, 1, nodes, clusterClients, rate, micros, 2000, 1);
 
-    assertThat(Costs.of(three(10_000, 122), CURVE).lowEnd().predict(other))
+    assertThat(Predictions.micros(Costs.of(three(10_000, 122), CURVE).lowEnd(), other))
         .isCloseTo(micros, withinPercentage(20));
   }
 }

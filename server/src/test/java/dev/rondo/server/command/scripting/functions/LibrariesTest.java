@@ -106,13 +106,13 @@ class LibrariesTest {
   void nodesLearnFromEachOther() {
     one.make(CatalogEdit.load(library("a", "x", "f"), false));
     other.make(CatalogEdit.load(library("b", "y", "g"), false));
-    otherMetadata.merge(oneMetadata.items());
-    oneMetadata.merge(otherMetadata.items());
+    otherMetadata.merge(oneMetadata.items(), otherMetadata.joins());
+    oneMetadata.merge(otherMetadata.items(), oneMetadata.joins());
     assertThat(oneMetadata.items()).isEqualTo(otherMetadata.items());
     assertThat(texts(one)).containsExactly("x", "y");
 
     int saves = store.saves();
-    oneMetadata.merge(otherMetadata.items());
+    oneMetadata.merge(otherMetadata.items(), oneMetadata.joins());
     assertThat(store.saves()).isEqualTo(saves);
   }
 
@@ -120,20 +120,20 @@ class LibrariesTest {
   @Test
   void eachNodeAcceptsTheSameChangeOnce() {
     one.make(CatalogEdit.load(library("a", "x", "f"), false));
-    otherMetadata.merge(oneMetadata.items());
+    otherMetadata.merge(oneMetadata.items(), otherMetadata.joins());
     assertThatThrownBy(() -> other.make(CatalogEdit.load(library("a", "y", "f"), false)))
         .hasMessage("ERR Library 'a' already exists");
     other.make(CatalogEdit.load(library("a", "x", "f"), false));
-    oneMetadata.merge(otherMetadata.items());
+    oneMetadata.merge(otherMetadata.items(), oneMetadata.joins());
     for (Libraries each : List.of(one, other)) {
       assertThatThrownBy(() -> each.make(CatalogEdit.load(library("a", "x", "f"), false)))
           .hasMessage("ERR Library 'a' already exists");
     }
 
     other.make(CatalogEdit.delete("a"));
-    oneMetadata.merge(otherMetadata.items());
+    oneMetadata.merge(otherMetadata.items(), oneMetadata.joins());
     one.make(CatalogEdit.delete("a"));
-    otherMetadata.merge(oneMetadata.items());
+    otherMetadata.merge(oneMetadata.items(), otherMetadata.joins());
     for (Libraries each : List.of(one, other)) {
       assertThatThrownBy(() -> each.make(CatalogEdit.delete("a")))
           .hasMessage("ERR Library not found");
@@ -141,7 +141,7 @@ class LibrariesTest {
 
     List<Library> both = List.of(library("a", "x", "f"), library("b", "y", "g"));
     one.make(CatalogEdit.restore(both, CatalogEdit.Policy.APPEND));
-    otherMetadata.merge(oneMetadata.items());
+    otherMetadata.merge(oneMetadata.items(), otherMetadata.joins());
     other.make(CatalogEdit.restore(both, CatalogEdit.Policy.APPEND));
     assertThatThrownBy(() -> other.make(CatalogEdit.restore(both, CatalogEdit.Policy.APPEND)))
         .hasMessage("ERR Library a already exists");
@@ -150,17 +150,17 @@ class LibrariesTest {
   @Test
   void deletedLibraryStaysDeleted() {
     one.make(CatalogEdit.load(library("a", "x", "f"), false));
-    otherMetadata.merge(oneMetadata.items());
+    otherMetadata.merge(oneMetadata.items(), otherMetadata.joins());
     one.make(CatalogEdit.delete("a"));
-    oneMetadata.merge(otherMetadata.items());
+    oneMetadata.merge(otherMetadata.items(), oneMetadata.joins());
     assertThat(one.all()).isEmpty();
 
     other.make(CatalogEdit.load(library("b", "y", "g"), false));
     one.make(CatalogEdit.flush());
     time.addAndGet(10);
     one.make(CatalogEdit.load(library("c", "z", "h"), false));
-    oneMetadata.merge(otherMetadata.items());
-    otherMetadata.merge(oneMetadata.items());
+    oneMetadata.merge(otherMetadata.items(), oneMetadata.joins());
+    otherMetadata.merge(oneMetadata.items(), otherMetadata.joins());
     assertThat(texts(one)).isEqualTo(texts(other)).contains("z").doesNotContain("x");
   }
 
@@ -168,9 +168,9 @@ class LibrariesTest {
   void changesComeAfterAllThatIsKnownWhateverTheClockSays() {
     one.make(CatalogEdit.load(library("a", "x", "f"), false));
     time.set(0);
-    otherMetadata.merge(oneMetadata.items());
+    otherMetadata.merge(oneMetadata.items(), otherMetadata.joins());
     other.make(CatalogEdit.load(library("a", "y", "f"), true));
-    oneMetadata.merge(otherMetadata.items());
+    oneMetadata.merge(otherMetadata.items(), oneMetadata.joins());
     assertThat(texts(one)).containsExactly("y");
   }
 
@@ -179,8 +179,8 @@ class LibrariesTest {
     one.make(CatalogEdit.load(library("late", "x", "f", "g"), false));
     time.addAndGet(-1);
     other.make(CatalogEdit.load(library("early", "y", "f", "h"), false));
-    oneMetadata.merge(otherMetadata.items());
-    otherMetadata.merge(oneMetadata.items());
+    oneMetadata.merge(otherMetadata.items(), oneMetadata.joins());
+    otherMetadata.merge(oneMetadata.items(), otherMetadata.joins());
     for (Libraries each : List.of(one, other)) {
       assertThat(libraryOf("f", each)).isEqualTo("late");
       assertThat(libraryOf("h", each)).isEqualTo("early");

@@ -8,6 +8,7 @@ import dev.rondo.cluster.data.keyspace.KeyEvent;
 import dev.rondo.cluster.data.keyspace.KeyEventListener;
 import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.cluster.data.replica.Replica;
+import dev.rondo.cluster.data.vectorclock.ClockPruning;
 import dev.rondo.cluster.data.vectorclock.Deletions;
 import dev.rondo.cluster.request.scratch.LocalTransaction;
 import dev.rondo.cluster.simulation.HeapStores;
@@ -54,7 +55,7 @@ class JoinedChangesTest {
     Node(Deletions deletions) {
       InstantSource clock = InstantSource.system();
       store = HeapStores.open(1 << 20, clock, 1);
-      replica = new Replica(store, clock, new HybridClock(clock), deletions);
+      replica = new Replica(store, clock, new HybridClock(clock), deletions, ClockPruning.DEFAULT);
       replica.events(
           new KeyEventListener() {
             @Override

@@ -10,6 +10,7 @@ import dev.rondo.cluster.data.keyspace.Change;
 import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.cluster.data.replica.Replica;
+import dev.rondo.cluster.data.vectorclock.ClockPruning;
 import dev.rondo.cluster.data.vectorclock.Deletions;
 import dev.rondo.cluster.request.scratch.LocalTransaction;
 import dev.rondo.cluster.request.scratch.OpenTransaction;
@@ -107,7 +108,8 @@ class ScriptGroupTest {
   void open() {
     InstantSource clock = InstantSource.system();
     store = HeapStores.open(1 << 20, clock, 1);
-    replica = new Replica(store, clock, new HybridClock(clock), Deletions.PURGE);
+    replica =
+        new Replica(store, clock, new HybridClock(clock), Deletions.PURGE, ClockPruning.DEFAULT);
     scriptThreads =
         new ScriptThreads(2, () -> new Dialect("7.2.5"), new Random(1), nanos::get, () -> 60_000L);
     OpenTransaction.Factory local = LocalTransaction.of(replica);

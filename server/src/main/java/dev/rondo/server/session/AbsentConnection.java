@@ -1,16 +1,16 @@
-package dev.rondo.server.routing;
+package dev.rondo.server.session;
 
 import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.session.ClientConnection;
 import java.util.function.Consumer;
 
 /**
- * Stands in for the connection of another node's client while its command runs here. It has only
- * the client's address. Commands that push to it or close it are not forwarded.
+ * Stands in for a connection that this node does not have: that of another node's client while its
+ * command runs here, or that of a dump which is loaded. Such commands neither push to it nor close
+ * it.
  *
- * @param remoteAddress the client's address as {@code host:port}
+ * @param remoteAddress the client's address as {@code host:port}; empty for none
  */
-public record ForwardedConnection(String remoteAddress) implements ClientConnection {
+public record AbsentConnection(String remoteAddress) implements ClientConnection {
   @Override
   public void execute(Runnable task) {
     task.run();
@@ -32,7 +32,7 @@ public record ForwardedConnection(String remoteAddress) implements ClientConnect
   }
 
   private static UnsupportedOperationException elsewhere() {
-    return new UnsupportedOperationException("the client is connected to another node");
+    return new UnsupportedOperationException("this node has no connection to the client");
   }
 
   @Override
