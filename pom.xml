@@ -81,6 +81,7 @@
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <reactor.version>3.9.1</reactor.version>
     <redisson.version>4.9.0</redisson.version>
+    <resilience4j.version>2.4.0</resilience4j.version>
     <spring.version>7.1.1</spring.version>
     <spring-session.version>4.2.0</spring-session.version>
 

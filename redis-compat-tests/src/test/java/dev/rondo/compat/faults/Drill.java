@@ -16,6 +16,7 @@ enum Drill {
   CENTRES,
   CUT,
   FAILOVER,
+  ISOLATION,
   QUEUES;
 
   static final String PASSED = "the drill has passed";
@@ -31,6 +32,7 @@ enum Drill {
         case CENTRES -> CentresDrill.run(namespaces);
         case CUT -> CutDrill.run(namespaces);
         case FAILOVER -> FailoverDrill.run(namespaces);
+        case ISOLATION -> IsolationDrill.run(namespaces);
         case QUEUES -> QueuesDrill.run(namespaces);
       }
       System.out.println(PASSED);

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -24,6 +25,13 @@ class DrillsTest {
   @Test
   void nodesAreCutOffFromEachOther() throws IOException {
     PROCESS.run(Drill.CUT);
+  }
+
+  @Test
+  @Tag("slow")
+  @Order(Order.DEFAULT + 3) // the libraries' threads outlive it
+  void jedisAndLettuceLeaveANodeThatIsCutOff() throws IOException {
+    PROCESS.run(Drill.ISOLATION);
   }
 
   @Test

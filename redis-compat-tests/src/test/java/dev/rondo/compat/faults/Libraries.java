@@ -4,9 +4,11 @@ import dev.rondo.compat.faults.Application.Library;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.MaintNotificationsConfig;
 import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.sync.RedisCommands;
 import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
+import io.lettuce.core.failover.api.DatabaseConfig;
 import io.lettuce.core.resource.ClientResources;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
@@ -30,8 +33,12 @@ import org.springframework.session.data.redis.RedisSessionRepository;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.JedisClientConfig;
+import redis.clients.jedis.MultiDbClient;
+import redis.clients.jedis.MultiDbConfig;
 import redis.clients.jedis.RedisClusterClient;
 import redis.clients.jedis.RedisSentinelClient;
+import redis.clients.jedis.mcf.HealthCheckStrategy;
+import redis.clients.jedis.mcf.PingStrategy;
 
 /** Java's client libraries, configured as {@code docs/using/CLIENTS.md} says. */
 record Libraries(List<String> sentinels, Duration timeout) {
@@ -102,6 +109,41 @@ record Libraries(List<String> sentinels, Duration timeout) {
                     .enablePeriodicRefresh(Duration.ofSeconds(1))
                     .build())
             .build());
+    var commands = client.connect().sync();
+    return of(commands::set, commands::get, client::shutdown);
+  }
+
+  /** Prefers the first address, and checks each one every second. */
+  static Library jedisOfDatabases(List<String> addresses) {
+    MultiDbConfig.Builder databases = MultiDbConfig.builder();
+    for (int i = 0; i < addresses.size(); i++) {
+      databases.database(
+          MultiDbConfig.DatabaseConfig.builder(
+                  HostAndPort.from(addresses.get(i)), DefaultJedisClientConfig.builder().build())
+              .weight(1f / (i + 1))
+              .healthCheckStrategySupplier((address, config) ->
+                  new PingStrategy(
+                      address, config, HealthCheckStrategy.Config.builder().interval(1000).build()))
+              .build());
+    }
+    MultiDbClient client = MultiDbClient.builder().multiDbConfig(databases.build()).build();
+    return of(client::set, client::get, client::close);
+  }
+
+  /** As {@link #jedisOfDatabases}. */
+  static Library lettuceOfDatabases(List<String> addresses) {
+    var checks =
+        io.lettuce.core.failover.health.HealthCheckStrategy.Config.builder().interval(1000).build();
+    var client =
+        io.lettuce.core.failover.MultiDbClient.create(
+            IntStream.range(0, addresses.size())
+                .mapToObj(i ->
+                    DatabaseConfig.builder(RedisURI.create("redis://" + addresses.get(i)))
+                        .weight(1f / (i + 1))
+                        .healthCheckStrategySupplier((_, connections) ->
+                            new io.lettuce.core.failover.health.PingStrategy(connections, checks))
+                        .build())
+                .toList());
     var commands = client.connect().sync();
     return of(commands::set, commands::get, client::shutdown);
   }

@@ -73,6 +73,12 @@ record ServedRange(int first, int last, KnownNode master, List<KnownNode> replic
     return replicas.stream().filter(node -> node.dataCentre().equals(master.dataCentre()));
   }
 
+  /** Whether the master is live, but more than half of the nodes in its data centre are not. */
+  boolean isMostlyUnreachable() {
+    List<KnownNode> near = Stream.concat(Stream.of(master), nearReplicas()).toList();
+    return master.isLive() && 2 * near.stream().filter(KnownNode::isLive).count() < near.size();
+  }
+
   /** Whether another range has the same master and the same replicas. */
   boolean isServedLike(ServedRange other) {
     return master.equals(other.master) && replicas.equals(other.replicas);

@@ -21,15 +21,20 @@ import java.util.Map;
 final class TopologyReplies {
   private TopologyReplies() {}
 
-  /** Each range's bounds, master and reachable replicas. */
+  /**
+   * Each range's bounds, master and reachable replicas. If most are unreachable, this node may be
+   * the one that is cut off. It lists them all then, because clients forget the nodes that a map
+   * omits.
+   */
   static Reply slots(SlotMap map, boolean listsReplicas) {
     List<ServedRange> ranges = ServedRange.of(map.report());
     return out -> {
       out.array(ranges.size());
       for (ServedRange range : ranges) {
+        boolean listsAll = range.isMostlyUnreachable();
         List<Endpoint> replicas =
             map.replicasOf(List.of(range)).stream()
-                .filter(replica -> listsReplicas && replica.node().isLive())
+                .filter(replica -> listsReplicas && (listsAll || replica.node().isLive()))
                 .toList();
         out.array(3 + replicas.size());
         out.integer(range.first());

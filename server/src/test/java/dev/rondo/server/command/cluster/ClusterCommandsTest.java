@@ -353,6 +353,15 @@ final class ClusterCommandsTest {
   }
 
   @Test
+  void aNodeThatLosesMostOthersStillListsThem() {
+    CommandHarness client = oneServer("jedis");
+    cluster.set(3, MemberState.UP, Status.SUSPECT);
+    assertThat(client.run("CLUSTER", "SLOTS")).doesNotContain(":7003");
+    cluster.set(2, MemberState.UP, Status.SUSPECT);
+    assertThat(client.run("CLUSTER", "SLOTS")).containsSubsequence(":7001", ":7002", ":7003");
+  }
+
+  @Test
   void aConfiguredDirectPortGivesJedisAllMasters() {
     discovery = new Discovery(false, true, 6381);
     CommandHarness client = open(cluster::report);
