@@ -17,7 +17,16 @@ public enum Feature {
   DERIVED_DIRECT_PORT(13),
 
   /** Nodes follow a peer into a cluster without precedence, so an operator may choose either. */
-  MERGE_BY_COMMAND(13);
+  MERGE_BY_COMMAND(13),
+
+  /** Replicas show write intents to scans, and count the keys of single slots. */
+  EXACT_SCANS(13),
+
+  /** A forwarded transaction says since when a watched key has been absent. */
+  DATED_WATCHES(13),
+
+  /** Messages and keyspace events are numbered, and their receivers are counted. */
+  MESSAGE_STREAMS(13);
 
   private final int version;
 

@@ -32,9 +32,6 @@ final class Lockstep implements AutoCloseable {
   private static final Duration REPLY_LIMIT = Duration.ofSeconds(30);
   private static final int MAX_SCAN_CALLS = 1_000;
 
-  /** How often a subject is asked again for what it may show late; each takes a round trip. */
-  private static final int MAX_LOOKS = 10_000;
-
   /** The settings that the grammar changes. */
   private static final List<String> SETTINGS =
       List.of("requirepass", "timeout", "maxmemory-policy", "proto-max-bulk-len");
@@ -51,6 +48,9 @@ final class Lockstep implements AutoCloseable {
 
   /** Whether the sequence in progress had a command that {@link #mayGrowUnnoticed}. */
   private boolean mayHaveGrown;
+
+  /** Whether the sequence has sent FLUSHDB or FLUSHALL. */
+  private boolean isFlushed;
 
   private long compared;
 
@@ -154,6 +154,7 @@ final class Lockstep implements AutoCloseable {
     Map<Integer, Link> links = new HashMap<>();
     refused = false;
     mayHaveGrown = false;
+    isFlushed = false;
     try {
       for (int i = 0; i < steps.size(); i++) {
         Optional<Reply[]> replies = perform(steps.get(i), links);
@@ -201,14 +202,11 @@ final class Lockstep implements AutoCloseable {
       actual = sentToSubject ? read(link.subject) : CLOSED;
     }
     Command last = step.commands().getLast();
-    if (mayLag(step, link)) {
-      for (int i = 0; i < MAX_LOOKS && isDifferent(last, link, expected, actual); i++) {
-        actual = lookAgain(step, link.subject);
-      }
-    }
+
     mayHaveGrown |= step.commands().stream().anyMatch(Lockstep::mayGrowUnnoticed);
+    isFlushed |= step.commands().stream().anyMatch(command -> command.name().startsWith("FLUSH"));
     if (hasOtherEffects(last, link, actual)
-        || isAbortedByGrowth(last, expected, actual)
+        || mayBeAborted(last, expected, actual)
         || normalization.version().hasDiverged(expected)) {
       refused = true;
       return Optional.empty();
@@ -220,28 +218,18 @@ final class Lockstep implements AutoCloseable {
     return follow(step, link, expected, links);
   }
 
-  private static Reply lookAgain(Step step, RawClient client) {
-    if (step instanceof Step.FullScan scan) {
-      return scanAll(client, scan);
-    }
-    return send(client, step.commands().getFirst().encode()) ? read(client) : CLOSED;
-  }
-
-  /** Whether the subject may show in a moment what it does not show yet. */
-  private boolean mayLag(Step step, Link link) {
-    return !link.inMulti
-        && !(step instanceof Step.Muted)
-        && normalization.mayLag(step.commands().getFirst());
-  }
-
   /** Redis's WATCH misses a string that BITFIELD makes longer while it refuses all writes. */
   private static boolean mayGrowUnnoticed(Command command) {
     return command.name().equals("BITFIELD")
         && command.words().stream().anyMatch("FAIL"::equalsIgnoreCase);
   }
 
-  private boolean isAbortedByGrowth(Command command, Reply expected, Reply actual) {
-    return mayHaveGrown && command.name().equals("EXEC") && actual.isNull() && !expected.isNull();
+  /** In a cluster, a flush also touches the watched keys that do not exist. */
+  private boolean mayBeAborted(Command command, Reply expected, Reply actual) {
+    return (mayHaveGrown || (isFlushed && normalization.ofCluster()))
+        && command.name().equals("EXEC")
+        && actual.isNull()
+        && !expected.isNull();
   }
 
   /** Whether the subject may have refused a transaction, or run it with other functions. */

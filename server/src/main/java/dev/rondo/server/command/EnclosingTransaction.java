@@ -1,5 +1,11 @@
 package dev.rondo.server.command;
 
+import dev.rondo.storage.Completion;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
 /** The MULTI or script in which a command runs. The keyspace of such a command implements this. */
 public interface EnclosingTransaction {
   /**
@@ -15,6 +21,17 @@ public interface EnclosingTransaction {
    * @throws CommandException if there is no room
    */
   void afterCommit(Runnable task, long bytes);
+
+  /**
+   * Lets a command of a MULTI replace its reply by a number that is known only after the commit.
+   *
+   * @return null in a script. Otherwise a task of {@link #afterCommit} gets a receiver from it, and
+   *     EXEC waits until that has the number
+   */
+  @Nullable Supplier<IntConsumer> amendment();
+
+  /** Lets a script in a cluster wait for a number from other nodes, once for each question. */
+  int askOnce(String question, Consumer<Completion<Integer>> ask);
 
   /**
    * Whether an earlier run of the transaction has counted the command, and shown it to monitors.

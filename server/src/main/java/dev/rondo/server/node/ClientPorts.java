@@ -71,7 +71,6 @@ final class ClientPorts {
             clients.waiting(),
             openRequests,
             new UnsentInvalidations(),
-            others.broadcast()::whenPublished,
             maxWaitMillis::get,
             () -> pipelineMode(config),
             limits.requestLimits(),

@@ -14,6 +14,7 @@ import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Sessions;
 import dev.rondo.server.session.SubscriptionKind;
 import dev.rondo.server.session.Subscriptions;
+import dev.rondo.server.session.WatchTable;
 import dev.rondo.server.session.tracking.TrackedKeys;
 import dev.rondo.storage.key.Key;
 import java.security.SecureRandom;
@@ -27,6 +28,7 @@ import java.util.Set;
  *
  * @param blocked clients that wait in commands such as BLPOP
  * @param tracked the keys that clients have cached
+ * @param watched the keys that the clients of a single node watch
  * @param waiting bounds the memory of unsent replies and queued requests
  * @param housekeeping ends pauses and disconnects idle clients
  */
@@ -38,6 +40,7 @@ record Clients(
     ClientPause pause,
     BlockedClients blocked,
     TrackedKeys tracked,
+    WatchTable watched,
     WaitingMemory waiting,
     Housekeeping housekeeping) {
   /** In a cluster a notification may be lost, so a blocked client checks its keys this often. */
@@ -74,14 +77,16 @@ record Clients(
         pause,
         new BlockedClients(timer, System::nanoTime, alone ? 0 : RECHECK_MILLIS),
         tracked,
+        new WatchTable(base.replica().keyspace()),
         new WaitingMemory(base.memory().waitingBytes()),
         base.resources().add(housekeeping, Housekeeping::close));
   }
 
-  /** Forgets what a client waited for and what it had cached. */
+  /** Forgets what a client waited for, had cached and watched. */
   void disconnected(Session session) {
     blocked.disconnected(session);
     tracked.disable(session);
+    session.multi().unwatch();
   }
 
   /** The current numbers of clients, for INFO and metrics. */

@@ -82,6 +82,7 @@ import dev.rondo.server.routing.peer.Peers;
 import dev.rondo.server.routing.peer.RoutingSettings;
 import dev.rondo.server.routing.pubsub.SubscriberService;
 import dev.rondo.server.routing.scan.FanOutKeyspace;
+import dev.rondo.server.routing.scan.OwnKeys;
 import dev.rondo.server.routing.tracking.RemoteTracking;
 import dev.rondo.server.session.tracking.TrackedKeys;
 import dev.rondo.storage.Completion;
@@ -125,6 +126,7 @@ final class ClusterMember implements OtherNodes {
   private final MemberExpiries expiries;
   private final SubscriberService subscribers;
   private final KeyspaceNotifications notifications;
+  private final OwnKeys ownKeys;
   private final AwaitedKeys awaited;
   private final RemoteTracking remoteTracking;
   private final SlotMoves slotMoves;
@@ -160,7 +162,8 @@ final class ClusterMember implements OtherNodes {
         new ClusterRouting(peers, replica, this::needsOneSlot, node.keyspace()::awaitEffects);
     this.forwardedShare = new ForwardedShare(commands::localCommands, commands::forwardedCommands);
     this.slotMaps = ClusterSettings.directPort(config) == 0 ? null : followMasters(state, clients);
-    this.keyspace = new FanOutKeyspace(peers, node.keyspace(), replica, node.flushes()::flush);
+    this.ownKeys = new OwnKeys(state, replica, node::leases);
+    this.keyspace = new FanOutKeyspace(peers, node.keyspace(), ownKeys, node.flushes()::flush);
     Metadata metadata = base.data().metadata();
     node.beforeJoining(ring -> metadata.yieldToCluster(ring.epoch(), node.ring() != null));
     node.afterRingChange(metadata::joined);
@@ -170,10 +173,9 @@ final class ClusterMember implements OtherNodes {
     this.settings = new ClusterWideSettings(config, node, sharedUsers, scheduler);
     this.expiries =
         new MemberExpiries(node, replica, () -> MemberExpiries.writesLocally(config), clock);
-    this.subscribers = new SubscriberService(peers, clients.subscriptions());
+    this.subscribers = new SubscriberService(peers, clients.subscriptions(), clock);
     this.notifications =
-        new KeyspaceNotifications(
-            clients.subscriptions(), subscribers.newEventBroadcast(), expiries);
+        new KeyspaceNotifications(clients.subscriptions(), subscribers.eventBroadcast(), expiries);
     this.awaited = new AwaitedKeys(scheduler, replica);
     BlockedClients blocked = clients.blocked();
     blocked.whenAwaited(new RemoteKeys(peers, blocked::isAwaited, blocked::wake)::awaited);
@@ -354,7 +356,7 @@ final class ClusterMember implements OtherNodes {
 
   @Override
   public Broadcast broadcast() {
-    return subscribers.newBroadcast();
+    return subscribers.broadcast();
   }
 
   @Override
@@ -458,7 +460,7 @@ final class ClusterMember implements OtherNodes {
             peers,
             dispatcher,
             base.replica(),
-            new PeerServices(remoteTracking, awaited, subscribers, exchange),
+            new PeerServices(remoteTracking, ownKeys, awaited, subscribers, exchange),
             clock,
             config.get(StorageSettings.DATABASES),
             new NetworkConfig(config).requestLimits());
@@ -521,7 +523,7 @@ final class ClusterMember implements OtherNodes {
 
   @Override
   public void handOver() {
-    new MemberStop(node, scheduler).handOver();
+    new MemberStop(node, scheduler).handOver(subscribers::whenSent);
   }
 
   private ClusterReport report() {

@@ -179,7 +179,10 @@ final class CommandCatalog {
                 ClusterSettings.directPort(config) != 0
                     && config.get(ClusterSettings.SLOTS_REPLICAS))
             .rows(),
-        new TransactionCommands().rows(),
+        (ClusterSettings.isCluster(config)
+                ? new TransactionCommands()
+                : new TransactionCommands(clients.watched()))
+            .rows(),
         scripting().rows(),
         new ConsistencyCommands().rows(),
         new SiblingCommands().rows());

@@ -129,7 +129,9 @@ record NodeParts(
     KeyspaceNotifications notifications = others.notifications();
 
     PutListener local =
-        PutListener.both(bigKeys, PutListener.both(clients.blocked(), clients.tracked()));
+        PutListener.both(
+            PutListener.both(bigKeys, clients.watched()),
+            PutListener.both(clients.blocked(), clients.tracked()));
     base.replica().listener(others.withRemoteClients(local));
     base.replica().events(new CountedEvents(notifications, metrics.server()));
     ExpiredFields fields =

@@ -308,13 +308,11 @@ final class Attempts implements ReplyTarget {
 
   @Override
   public void deliver(Reply reply) {
-    if (executor == null) {
-      client.deliver(reply);
-    } else if (call.session.caching().tracking() != null) {
+    if (executor != null && call.session.caching().tracking() != null) {
       // the client reads from its cache next, so the invalidations must not lag behind
       barrier.await(List.of(executor), () -> client.deliver(reply));
     } else {
-      barrier.answeredBy(executor);
+
       client.deliver(reply);
     }
   }

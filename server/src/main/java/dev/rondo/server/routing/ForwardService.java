@@ -163,7 +163,7 @@ public final class ForwardService implements ForwardHandler {
     RequestHandlers table = new RequestHandlers();
     remoteTracking.addHandlers(table);
     new UseService(replica.store(), coordinating.checks().dataLimit(), checks).addHandlers(table);
-    new KeyspaceService(replica, services.awaited(), checks).addHandlers(table);
+    new KeyspaceService(services.keys(), services.awaited(), checks).addHandlers(table);
     services.subscribers().addHandlers(table);
     services.exchange().addHandlers(table);
     return table

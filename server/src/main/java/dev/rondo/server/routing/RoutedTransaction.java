@@ -4,8 +4,8 @@ import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.Loop;
+import dev.rondo.cluster.upgrade.Feature;
 import dev.rondo.resp.ReplyWriter;
-import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.dispatch.DataLimit;
@@ -21,6 +21,7 @@ import dev.rondo.server.command.transactions.QueuedTransaction.Queued;
 import dev.rondo.server.routing.peer.ForwardRequest;
 import dev.rondo.server.routing.peer.TransactionReply;
 import dev.rondo.server.session.TransactionState;
+import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.WriteOutcome;
@@ -46,6 +47,9 @@ final class RoutedTransaction extends RoutedCall {
   /** Whether the last attempt was routed as a {@link FlushTransaction}. */
   private boolean onlyFlushes;
 
+  /** Whether all nodes can read when an absent key was watched. */
+  private boolean datesAbsences;
+
   /**
    * @param queue the commands of a MULTI
    * @param isForwarded chooses the commands that run on the coordinator
@@ -66,6 +70,7 @@ final class RoutedTransaction extends RoutedCall {
 
   @Override
   Route route(Router router) {
+    datesAbsences = router.has(Feature.DATED_WATCHES);
     onlyFlushes = router.onlyFlushes(transaction);
     return onlyFlushes ? Route.HERE : router.route(transaction, consistency);
   }
@@ -102,8 +107,9 @@ final class RoutedTransaction extends RoutedCall {
 
   @Override
   ForwardRequest forwarded(Function<Command, byte[][]> arguments) {
+    WatchedKeys watched = transaction.watched();
     return new ForwardRequest.Transaction(
-        caller(), Lists.map(remote(), arguments), transaction.watched());
+        caller(), Lists.map(remote(), arguments), datesAbsences ? watched : watched.undated());
   }
 
   private List<Command> remote() {
@@ -175,18 +181,11 @@ final class RoutedTransaction extends RoutedCall {
       refuse(ClusterException.timeout("another node answered for other commands"), target);
       return;
     }
-    List<byte[]> own = new ArrayList<>(replies.size());
-    for (int i = 0; i < commands.size(); i++) {
-      Command each = commands.get(i);
-      dispatcher.reports().ranElsewhere(each, session, replies.get(i));
-      own.add(each.spec().publishes() ? receiversHere(each) : replies.get(i));
-    }
-    runOthers(isForwarded, own, target);
-  }
 
-  /** The reply to PUBLISH: the subscribers on the client's node, wherever the command ran. */
-  private static byte[] receiversHere(Command publish) {
-    return Bytes.of(":" + publish.spec().receivers(publish.arguments()) + "\r\n");
+    for (int i = 0; i < commands.size(); i++) {
+      dispatcher.reports().ranElsewhere(commands.get(i), session, replies.get(i));
+    }
+    runOthers(isForwarded, replies, target);
   }
 
   /**

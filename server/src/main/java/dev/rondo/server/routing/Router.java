@@ -4,6 +4,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.network.peer.ClusterState;
+import dev.rondo.cluster.upgrade.Feature;
 import dev.rondo.server.command.replies.ErrorReplies;
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.table.CommandSpec;
@@ -194,6 +195,10 @@ final class Router {
   /** Whether this node has a copy of a slot. */
   boolean isReplica(int slot) {
     return state.replicas(slot).contains(state.self());
+  }
+
+  boolean has(Feature feature) {
+    return state.has(feature);
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.rondo.server.session;
 
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,8 +63,23 @@ public final class Multi {
     return watched;
   }
 
-  public void watched(WatchedKeys keys) {
-    watched = keys;
+  /** The watched keys, to which more can be added. */
+  public WatchedKeys watching() {
+    if (watched == WatchedKeys.NONE) {
+      watched = WatchedKeys.of(Map.of());
+    }
+    return watched;
+  }
+
+  /** Forgets the watched keys, and leaves it to the caller to release them. */
+  public void handOverWatched() {
+    watched = WatchedKeys.NONE;
+  }
+
+  /** Forgets the watched keys. */
+  public void unwatch() {
+    watched.release();
+    watched = WatchedKeys.NONE;
   }
 
   /** How many keys are watched. */
@@ -73,6 +89,6 @@ public final class Multi {
 
   void reset() {
     transaction(null);
-    watched(WatchedKeys.NONE);
+    unwatch();
   }
 }

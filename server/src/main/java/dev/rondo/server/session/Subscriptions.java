@@ -1,11 +1,14 @@
 package dev.rondo.server.session;
 
+import dev.rondo.cluster.Lists;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.redis.syntax.GlobPattern;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -161,6 +164,35 @@ public final class Subscriptions {
     return kind == SubscriptionKind.CHANNEL
         ? receivers + publishToPatterns(channel, message, unanswered, isReceiver)
         : receivers;
+  }
+
+  /**
+   * Closes subscribers that have missed messages, and sends them no further ones.
+   *
+   * @param channels those of the messages, also shard channels; empty for any
+   * @return how many were closed
+   */
+  public int close(List<String> channels, Predicate<Session> isAffected) {
+    Set<String> names = Set.copyOf(channels);
+    Set<Session> closed = new HashSet<>();
+    for (Map<String, Subscribers> ofKind : byKind.values()) {
+      ofKind.forEach((name, subscribers) -> {
+        GlobPattern pattern = subscribers.pattern();
+        if (names.isEmpty()
+            || (pattern == null
+                ? names.contains(name)
+                : Lists.any(channels, each -> pattern.matches(bytes(each))))) {
+          subscribers.sessions().stream().filter(isAffected).forEach(closed::add);
+        }
+      });
+    }
+    // a client leaves its subscriptions on its own event loop, which is too late for the next
+    // message
+    byKind
+        .values()
+        .forEach(ofKind -> ofKind.values().forEach(each -> each.sessions().removeAll(closed)));
+    closed.forEach(session -> session.connection().closeNow());
+    return closed.size();
   }
 
   /** How many times {@link #publish} would send a message now. */

@@ -248,7 +248,12 @@ public final class Clients {
     }
 
     @Override
-    public void scan(int database, long cursor, int maxKeys, Completion<ScanChunk> done) {
+    public void scan(
+        int database,
+        long cursor,
+        int maxKeys,
+        Consistency consistency,
+        Completion<ScanChunk> done) {
       throw new UnsupportedOperationException(NO_DATA);
     }
 

@@ -50,6 +50,7 @@ import dev.rondo.server.routing.peer.Peers;
 import dev.rondo.server.routing.peer.RoutingSettings;
 import dev.rondo.server.routing.pubsub.SubscriberService;
 import dev.rondo.server.routing.scan.FanOutKeyspace;
+import dev.rondo.server.routing.scan.OwnKeys;
 import dev.rondo.server.routing.tracking.RemoteTracking;
 import dev.rondo.server.session.AbsentConnection;
 import dev.rondo.server.session.ClientPause;
@@ -85,6 +86,7 @@ public final class FrontEnd implements AutoCloseable {
   final Subscriptions subscriptions = new Subscriptions();
   final Session session;
   final Peers peers;
+  private final OwnKeys ownKeys;
   final SubscriberService subscribers;
   final Replica replica;
   final Requests requests;
@@ -122,7 +124,7 @@ public final class FrontEnd implements AutoCloseable {
     DirectNetwork.Link link = cluster.network.linkOf(id);
     Timers timers = new Timers(cluster.nanos::get, () -> {});
     peers = new Peers(state, link, cluster, cluster.nanos::get, RoutingSettings.DEFAULT);
-    subscribers = new SubscriberService(peers, subscriptions);
+    subscribers = new SubscriberService(peers, subscriptions, clock);
     requests = new Requests(link, cluster.nanos::get, InFlightLimits.DEFAULT, () -> {});
     coordinator =
         new ReplicatedKeyspace(
@@ -150,7 +152,8 @@ public final class FrontEnd implements AutoCloseable {
         new WriteService(
             state, replica, requests, timers, (_, _, _) -> true, (_, _) -> {}, SlotLeases.NONE);
 
-    keyspace = new FanOutKeyspace(peers, coordinator, replica, this::flushAllNodes);
+    ownKeys = new OwnKeys(state, replica, _ -> SlotLeases.NONE);
+    keyspace = new FanOutKeyspace(peers, coordinator, ownKeys, this::flushAllNodes);
     routing =
         new ClusterRouting(peers, replica, () -> true, coordinator.transactions()::awaitEffects);
     SlotMasters masters = new SlotMasters(state);
@@ -208,6 +211,7 @@ public final class FrontEnd implements AutoCloseable {
         replica,
         new PeerServices(
             new RemoteTracking(peers, 3, PutListener.NONE, () -> {}),
+            ownKeys,
             new AwaitedKeys(cluster, replica),
             subscribers,
             new MetadataExchange(peers, Runnable::run, metadata)),

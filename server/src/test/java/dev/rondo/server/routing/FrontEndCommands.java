@@ -39,7 +39,7 @@ final class FrontEndCommands {
     rows.addAll(
         new PubSubCommands(
                 node.subscriptions,
-                node.subscribers.newBroadcast(),
+                node.subscribers.broadcast(),
                 () -> cluster.countsAllNodes,
                 true)
             .rows());

@@ -62,7 +62,7 @@ final class PubSubSimulationTest {
               sender
                   .frontEnd()
                   .subscribers
-                  .newEventBroadcast()
+                  .eventBroadcast()
                   .send(new KeyNotification(new Key(0, Bytes.of("k")), event, true, true)));
     }
 

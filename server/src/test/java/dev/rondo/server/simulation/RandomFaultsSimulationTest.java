@@ -25,6 +25,43 @@ final class RandomFaultsSimulationTest {
     Seeds.run(Seeds.count(1, 24), RandomFaultsSimulationTest::playWithExpiries);
   }
 
+  @Test
+  void scansWatchesAndMessagesAreRightWhateverOperatorsAndMachinesDo() {
+    Seeds.run(Seeds.count(2, 24), RandomFaultsSimulationTest::playAsOneServer);
+  }
+
+  private static void playAsOneServer(Simulation simulation) {
+    Deployment deployment = Deployment.any(simulation);
+    SimCluster cluster = deployment.build(simulation);
+    cluster.shareMetadata();
+    Outsiders outsiders = new Outsiders(cluster);
+    FormedRings.formed(cluster);
+    Visitors visitors = new Visitors(cluster);
+    Scanners scanners = new Scanners(cluster, visitors::mayHaveLostKeys);
+    Watchers watchers = new Watchers(cluster);
+    Subscribers subscribers = new Subscribers(cluster);
+    RandomFaults faults = new RandomFaults(cluster, visitors, outsiders);
+    simulation.runFor(Duration.ofSeconds(5));
+    visitors.awaitSessions();
+    try {
+      for (int round = 0; round < 3 - deployment.regions().size(); round++) {
+        faults.round(round);
+        faults.repair();
+      }
+      simulation.runFor(Duration.ofSeconds(5));
+      subscribers.stop();
+      simulation.runFor(Duration.ofSeconds(5));
+      scanners.check();
+      watchers.check();
+      subscribers.check();
+      visitors.checkHistories();
+    } catch (AssertionError | RuntimeException failure) {
+      throw new AssertionError(
+          "%s\nin %s, after:\n%s%s".formatted(failure, deployment, faults, cluster.describe()),
+          failure);
+    }
+  }
+
   private static void playWithExpiries(Simulation simulation) {
     Deployment deployment = Deployment.oftenWithRegions(simulation);
     SimCluster cluster = deployment.build(simulation);

@@ -49,6 +49,13 @@ record SimClient(SimCluster cluster, RandomGenerator random, Predicate<SimMember
         next);
   }
 
+  /** Sends a command or a pipeline at QUORUM, and runs the simulation until the answer. */
+  static Exchange await(SimCluster cluster, SimMember at, String line) {
+    Exchange exchange = send(cluster, at, Level.Named.QUORUM, line, _ -> {});
+    cluster.simulation.runUntil("the answer", Duration.ofSeconds(10), exchange::hasEnded);
+    return exchange;
+  }
+
   /** Sends a command whose versions the {@link History} follows, on a connection of its own. */
   static Operation send(
       SimCluster cluster, SimMember at, SimCommand command, Consumer<Operation> next) {

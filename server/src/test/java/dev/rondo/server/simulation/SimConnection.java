@@ -33,6 +33,12 @@ final class SimConnection implements ClientConnection {
   /** The messages that the client has received, in RESP. */
   final List<String> pushed = new ArrayList<>();
 
+  /** Runs when the node closes the connection, which only a subscriber must expect. */
+  Runnable whenClosed =
+      () -> {
+        throw new AssertionError("a node closes the connection of an orderly client");
+      };
+
   private final SimMember member;
   private final Witnesses witnesses;
   private final int number;
@@ -193,7 +199,7 @@ final class SimConnection implements ClientConnection {
 
   @Override
   public void closeNow() {
-    throw new AssertionError("a node closes the connection of an orderly client");
+    whenClosed.run();
   }
 
   @Override

@@ -44,6 +44,7 @@ import dev.rondo.server.routing.peer.Peers;
 import dev.rondo.server.routing.peer.RoutingSettings;
 import dev.rondo.server.routing.pubsub.SubscriberService;
 import dev.rondo.server.routing.scan.FanOutKeyspace;
+import dev.rondo.server.routing.scan.OwnKeys;
 import dev.rondo.server.routing.tracking.RemoteTracking;
 import dev.rondo.server.session.ClientConnection;
 import dev.rondo.server.session.ClientPause;
@@ -100,12 +101,13 @@ final class SimFrontEnd implements ForwardHandler {
     this.witnesses = witnesses;
     ClusterState state = node.state();
     Peers peers = new Peers(state, node.forwarder(), scheduler, nanoClock, RoutingSettings.DEFAULT);
-    this.subscribers = new SubscriberService(peers, subscriptions);
+    this.subscribers = new SubscriberService(peers, subscriptions, clock);
+    OwnKeys ownKeys = new OwnKeys(state, replica, node::leases);
     Keyspace keyspace =
         new FanOutKeyspace(
             peers,
             new WitnessedKeyspace(node.keyspace(), state.self(), witnesses),
-            replica,
+            ownKeys,
             node.flushes()::flush);
     BlockedClients blocked = new BlockedClients(scheduler, nanoClock, RECHECK_MILLIS);
     blocked.whenAwaited(new RemoteKeys(peers, blocked::isAwaited, blocked::wake)::awaited);
@@ -129,7 +131,7 @@ final class SimFrontEnd implements ForwardHandler {
     node.afterRingChange(metadata::joined);
     RemoteTracking tracking =
         new RemoteTracking(peers, SimCluster.REPLICAS, PutListener.NONE, () -> {});
-    PeerServices services = new PeerServices(tracking, awaited, subscribers, exchange);
+    PeerServices services = new PeerServices(tracking, ownKeys, awaited, subscribers, exchange);
     this.forwards =
         new ForwardService(
             peers, dispatcher, replica, services, clock, DATABASES, () -> RequestLimits.DEFAULT);
@@ -163,7 +165,7 @@ final class SimFrontEnd implements ForwardHandler {
             new StreamCommands(clock).rows(),
             new TransactionCommands().rows(),
             new ConsistencyCommands().rows(),
-            new PubSubCommands(subscriptions, subscribers.newBroadcast(), () -> true, false).rows(),
+            new PubSubCommands(subscriptions, subscribers.broadcast(), () -> true, false).rows(),
             Payments.rows(new SimScripts(node.keyspace(), scheduler, hasMemory)),
             new KeyCommands(
                     DATABASES,

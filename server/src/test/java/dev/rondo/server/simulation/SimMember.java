@@ -634,6 +634,11 @@ final class SimMember implements Inbox {
     busy.remove(connection);
   }
 
+  /** Whether a front end belongs to the present run. */
+  boolean runs(SimFrontEnd other) {
+    return other.equals(frontEnd);
+  }
+
   SimFrontEnd frontEnd() {
     return Objects.requireNonNull(frontEnd, "the node does not run");
   }

@@ -422,6 +422,11 @@ final class WatchedStore implements Store {
   }
 
   @Override
+  public void sizes(int database, BitSet slots, Completion<int[]> done) {
+    real.sizes(database, slots, done);
+  }
+
+  @Override
   public long size(int database) {
     return real.size(database);
   }

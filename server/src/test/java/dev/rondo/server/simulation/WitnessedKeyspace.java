@@ -72,8 +72,9 @@ record WitnessedKeyspace(Keyspace real, NodeId node, Witnesses witnesses) implem
   }
 
   @Override
-  public void scan(int database, long cursor, int maxKeys, Completion<ScanChunk> done) {
-    real.scan(database, cursor, maxKeys, done);
+  public void scan(
+      int database, long cursor, int maxKeys, Consistency consistency, Completion<ScanChunk> done) {
+    real.scan(database, cursor, maxKeys, consistency, done);
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.rondo.storage.counts;
 
 import dev.rondo.storage.change.DatabaseMap;
 import dev.rondo.storage.change.RowChange;
+import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.ScanChunk;
 import java.util.BitSet;
@@ -12,13 +13,14 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many rows with elements each physical database has in each slot, so that scans can skip slots
- * of which only deleted rows are left: RocksDB steps over the deletion markers ("traces") of
+ * How many keys each physical database has in each slot. A cluster adds these up, and scans skip
+ * slots of which only deleted rows are left: RocksDB steps over the deletion markers ("traces") of
  * deleted rows one by one, and in a cluster they stay as tombstones.
  *
  * <p>Changed together with the open batch. The numbers of a database that had rows when the store
- * opened are unknown at first. {@link SlotCounter} counts the slots that a scan found empty. Until
- * then a number is relative: it has the changes since the opening. Thread-safe; no locks.
+ * opened are unknown at first. {@link SlotCounter} counts the slots that a scan found empty, or
+ * whose size is needed. Until then a number is relative: it has the changes since the opening.
+ * Thread-safe; no locks.
  */
 public final class SlotCounts {
   /**
@@ -29,6 +31,9 @@ public final class SlotCounts {
 
   private static final int PART_SHIFT = Integer.SIZE - 6;
   private static final long ALL_PARTS = -1L;
+
+  /** The {@linkplain #weightOf weight} of a write intent, above that of any number of keys. */
+  private static final long INTENT = 1L << Integer.SIZE;
 
   private static final int UNKNOWN = 0;
 
@@ -42,7 +47,8 @@ public final class SlotCounts {
 
   /** The slots of one physical database. */
   public static final class OfDatabase {
-    private final AtomicIntegerArray live = new AtomicIntegerArray(Slots.COUNT);
+    /** The sum of the {@linkplain #weightOf weights} of the rows. */
+    private final AtomicLongArray live = new AtomicLongArray(Slots.COUNT);
 
     /** About how many deleted rows may have left a trace. */
     private final AtomicIntegerArray traces = new AtomicIntegerArray(Slots.COUNT);
@@ -68,18 +74,24 @@ public final class SlotCounts {
       }
     }
 
-    private void add(int slot, int hash, int added) {
+    private void add(int slot, int hash, long before, long after) {
       changes.incrementAndGet(slot);
-      if (added >= 0) {
+      if (after != 0 || before == 0) {
         parts.set(slot, (isEmpty(slot) ? 0 : parts.get(slot)) | 1L << (hash >>> PART_SHIFT));
       }
-      live.addAndGet(slot, added);
-      if (added < 0) {
-        traces.addAndGet(slot, -added);
+      live.addAndGet(slot, after - before);
+      if (after == 0 && before != 0) {
+        traces.incrementAndGet(slot);
       }
     }
 
-    boolean isKnown(int slot) {
+    /** The number of keys in a slot; -1 if it is not known, or a write intent may change it. */
+    public int size(int slot) {
+      long weight = isKnown(slot) ? live.get(slot) : INTENT;
+      return weight < INTENT ? (int) weight : -1;
+    }
+
+    public boolean isKnown(int slot) {
       return states.get(slot) == KNOWN;
     }
 
@@ -141,7 +153,7 @@ public final class SlotCounts {
     public void read(int first, int end, List<ScanChunk.Row> found) {
       BitSet used = new BitSet();
       for (ScanChunk.Row row : found) {
-        if (!row.entry().isTombstone()) {
+        if (weightOf(row.entry()) != 0) {
           used.set(row.key().slot());
         }
       }
@@ -185,7 +197,7 @@ public final class SlotCounts {
     private final OfDatabase database;
     private final int slot;
     private final int changes;
-    private int live;
+    private long live;
 
     private Counting(OfDatabase database, int slot) {
       this.database = database;
@@ -199,7 +211,7 @@ public final class SlotCounts {
     }
 
     /** All rows were visited. If the slot has changed since the beginning, it stays unknown. */
-    public void finish(int counted) {
+    public void finish(long counted) {
       if (database.changes.get(slot) == changes) {
         // a change is added to this number, whether it comes before or after this line
         database.live.addAndGet(slot, counted - live);
@@ -209,6 +221,14 @@ public final class SlotCounts {
     }
   }
 
+  /**
+   * What a row adds to the number of its slot. A tombstone with a write intent counts, because a
+   * committed transaction may have created its key.
+   */
+  public static long weightOf(Entry row) {
+    return (row.isTombstone() ? 0 : 1) + (row.hasIntent() ? INTENT : 0);
+  }
+
   /** The slots of a database; null if it never had rows. */
   public @Nullable OfDatabase of(int id) {
     return databases.get(id);
@@ -216,8 +236,9 @@ public final class SlotCounts {
 
   /** A change was appended to the open batch. */
   public void add(RowChange change) {
-    int live = change.liveAdded();
-    if (live == 0 && !change.before().isUnreadable()) {
+    long before = weightOf(change.before().entry());
+    long after = weightOf(change.after().entry());
+    if (before == after && !change.before().isUnreadable()) {
       return;
     }
     int id = change.key().database();
@@ -227,7 +248,7 @@ public final class SlotCounts {
       database = databases.get(id);
     }
     if (database != null) {
-      database.add(change.key().slot(), change.key().hash(), live);
+      database.add(change.key().slot(), change.key().hash(), before, after);
       if (change.before().isUnreadable()) {
         database.parts.set(change.key().slot(), ALL_PARTS);
         database.states.set(change.key().slot(), UNKNOWN); // it may have been counted otherwise

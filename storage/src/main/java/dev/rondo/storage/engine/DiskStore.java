@@ -451,6 +451,12 @@ public final class DiskStore implements Store {
   }
 
   @Override
+  public void sizes(int database, BitSet slots, Completion<int[]> done) {
+    execute(
+        () -> parts.slotCounter.sizes(parts.databases.current().physical(database), slots), done);
+  }
+
+  @Override
   public long sizeWithExpiry(int database) {
     return rows.sizeWithExpiry(database);
   }

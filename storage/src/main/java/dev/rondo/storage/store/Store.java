@@ -7,6 +7,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
@@ -154,6 +155,15 @@ public interface Store extends MerkleStore, AutoCloseable {
    * The number of rows with elements in a database, with expired ones that were not removed yet.
    */
   long size(int database);
+
+  /**
+   * The {@link #size} of a database in some slots, with all changes from before the call.
+   *
+   * @param done receives an array that is indexed by slot. It has -1 for a slot with a write
+   *     intent. After a restart it also has -1 for slots that were not counted yet; each call
+   *     counts some
+   */
+  void sizes(int database, BitSet slots, Completion<int[]> done);
 
   /** How many of the rows that {@link #size} counts have a TTL. */
   long sizeWithExpiry(int database);

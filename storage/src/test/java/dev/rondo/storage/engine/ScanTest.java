@@ -6,12 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.storage.Effort;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.rows.ChunkScanner;
 import dev.rondo.storage.rows.SlotCounter;
+import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.RowKey;
 import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.table.Family;
 import dev.rondo.storage.table.Table;
+import dev.rondo.storage.version.LeaseActors;
+import dev.rondo.storage.version.WriteIntent;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -169,6 +173,57 @@ class ScanTest {
     assertThat(chunk.rows()).isEmpty();
     assertThat(chunk.nextCursor()).isNotEqualTo(ScanChunk.END);
     assertThat(keys(store.chunk(0, chunk.nextCursor(), 10).rows())).containsExactly(last);
+  }
+
+  @Test
+  void slotsHaveExactSizesAlsoAfterReopening() {
+    int[] expected = new int[Slots.COUNT];
+    for (int i = 0; i < 3000; i++) {
+      Key key = key("{" + i % 700 + "}" + i);
+      store.set(key, "v");
+      store.set(key(1, "other" + i), "v");
+      if (i % 3 == 0) {
+        store.mutate(key, store.deleting());
+      } else {
+        expected[key.slot()]++;
+      }
+    }
+    assertThat(store.sizes(0)).isEqualTo(expected);
+    store.close();
+    store = TestStore.open(directory);
+    store.set("{0}new", "v");
+    expected[key("0").slot()]++;
+
+    assertThat(store.sizes(0)).isEqualTo(expected);
+    assertThat(store.sizes(2)).containsOnly(0);
+  }
+
+  /** A committed transaction may have created the key. */
+  @Test
+  void aTombstoneWithAWriteIntentIsScannedAndHidesTheSizeOfItsSlot() {
+    Key key = key("k");
+    long lease = LeaseActors.ofCluster(1);
+    store.set(key, "v");
+    store.mutate(key, store.deleting());
+    store.mutate(
+        key,
+        row ->
+            Mutation.Outcome.put(
+                true,
+                row.with(row.version().withIntent(lease, 1, new WriteIntent(1, 1), _ -> true))));
+    for (int opening = 0; opening < 2; opening++) {
+      assertThat(store.sizes(0)[key.slot()]).isEqualTo(-1);
+      assertThat(keys(store.scan(0, 10))).containsExactly(key);
+      store.close();
+      store = TestStore.open(directory);
+    }
+
+    store.mutate(
+        key,
+        row ->
+            Mutation.Outcome.put(
+                true, row.with(row.version().withIntent(lease, 2, null, _ -> true))));
+    assertThat(store.sizes(0)[key.slot()]).isZero();
   }
 
   @Test

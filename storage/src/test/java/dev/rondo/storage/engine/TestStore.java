@@ -18,6 +18,7 @@ import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.expiry.ExpiryRules;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.memory.RowMemory;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.store.Mutation.Outcome;
@@ -431,6 +432,14 @@ public final class TestStore implements AutoCloseable {
   }
 
   /** The leaves of some slots, as the store keeps them. */
+  int[] sizes(int database) {
+    BitSet all = new BitSet();
+    all.set(0, Slots.COUNT);
+    CompletableFuture<int[]> answer = new CompletableFuture<>();
+    store.sizes(database, all, completing(answer));
+    return await(answer);
+  }
+
   List<SlotLeaves> leaves(int firstSlot, int lastSlot) {
     CompletableFuture<List<SlotLeaves>> answer = new CompletableFuture<>();
     store.leaves(firstSlot, lastSlot, completing(answer));

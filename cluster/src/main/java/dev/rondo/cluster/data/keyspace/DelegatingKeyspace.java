@@ -98,8 +98,9 @@ public abstract class DelegatingKeyspace implements Keyspace {
   }
 
   @Override
-  public void scan(int database, long cursor, int maxKeys, Completion<ScanChunk> done) {
-    delegate.scan(database, cursor, maxKeys, done);
+  public void scan(
+      int database, long cursor, int maxKeys, Consistency consistency, Completion<ScanChunk> done) {
+    delegate.scan(database, cursor, maxKeys, consistency, done);
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.StoreTransaction;
 import dev.rondo.storage.version.RowVersion;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -173,13 +174,19 @@ public interface Keyspace {
    * Returns a chunk of live keys after a cursor; see {@link dev.rondo.storage.store.Store#scan}.
    * The entries are unloaded.
    */
-  void scan(int database, long cursor, int maxKeys, Completion<ScanChunk> done);
+  void scan(
+      int database, long cursor, int maxKeys, Consistency consistency, Completion<ScanChunk> done);
 
   /** The number of keys of a database on this node, with expired ones that were not removed yet. */
   long size(int database);
 
-  /** The number of keys of a database on all nodes; an estimate if no node has all of them. */
-  default void count(int database, Completion<Long> done) {
+  /**
+   * Counts the keys of a database on all nodes.
+   *
+   * @param slots the slots to count, which only a cluster is asked for; null for all
+   */
+  default void count(
+      int database, @Nullable BitSet slots, Consistency consistency, Completion<Long> done) {
     done.success(size(database));
   }
 

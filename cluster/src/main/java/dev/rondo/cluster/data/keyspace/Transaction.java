@@ -1,9 +1,12 @@
 package dev.rondo.cluster.data.keyspace;
 
+import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.StoreTransaction;
+import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -137,6 +140,12 @@ public interface Transaction<T extends @Nullable Object> {
       return peek(key);
     }
 
+    /** A hybrid time after everything that this node has seen. */
+    long hybridTime();
+
+    /** See {@link dev.rondo.cluster.data.replica.Replica#tombstonesRemovedUpTo}. */
+    long tombstonesRemovedUpTo(Key key);
+
     /**
      * Reads a key that this transaction does not change. The entry can be used after the
      * transaction, until it is closed.
@@ -172,6 +181,14 @@ public interface Transaction<T extends @Nullable Object> {
      */
     default void runPart(Runnable command) {
       command.run();
+    }
+
+    /**
+     * Lets a script in a cluster wait for an operation, and returns its result. A view that holds
+     * the locks of its keys must not wait, and returns nothing.
+     */
+    default <T> Optional<T> await(Consumer<Completion<T>> operation) {
+      return Optional.empty();
     }
 
     /** Publishes an event of a key that does not come from a change. */

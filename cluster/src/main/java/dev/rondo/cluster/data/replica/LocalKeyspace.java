@@ -130,7 +130,8 @@ final class LocalKeyspace implements Keyspace {
   }
 
   @Override
-  public void scan(int database, long cursor, int maxKeys, Completion<ScanChunk> done) {
+  public void scan(
+      int database, long cursor, int maxKeys, Consistency consistency, Completion<ScanChunk> done) {
     store.scan(
         database,
         cursor,

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -34,6 +35,12 @@ import org.jspecify.annotations.Nullable;
  * <p>On a single node a deleted row is purged at once, because no other replica could restore it.
  */
 public final class Replica {
+  /** By how much a write's hybrid time may be before that of an earlier event on another node. */
+  private static final long SKEW_MILLIS = 250;
+
+  /** The settled event stands for the promises from before a restart. */
+  private final AtomicLong promisedUpTo;
+
   /** The memory for recent deltas, which covers a few seconds of changes to large collections. */
   private static final long RECENT_BYTES = 8 << 20;
 
@@ -78,6 +85,7 @@ public final class Replica {
       ClockPruning pruning) {
     this.store = store;
     this.clock = clock;
+    this.promisedUpTo = new AtomicLong(store.settledUpTo());
     this.undoWindow = new UndoWindow(store, deletions == Deletions.PURGE, this::lastFlush);
     this.versioning =
         new Versioning(
@@ -134,6 +142,24 @@ public final class Replica {
    */
   public long lastFlush(int database) {
     return Math.max(store.flushedUpTo(database), reportedFlushes.getOrDefault(database, 0L));
+  }
+
+  /** Records this node's promise, without which no replica purges tombstones up to an event. */
+  public void promised(long upTo) {
+    observe(upTo);
+    promisedUpTo.accumulateAndGet(upTo, Math::max);
+  }
+
+  /**
+   * The hybrid time up to which a flush or a purge may have removed the tombstones of a database on
+   * any node. It is 0 on a single node, which keeps none.
+   */
+  public long tombstonesRemovedUpTo(int database) {
+    long settled = promisedUpTo.get();
+    return isSingle()
+        ? 0
+        : Math.max(
+            lastFlush(database), settled == 0 ? 0 : HybridClock.plusMillis(settled, SKEW_MILLIS));
   }
 
   /** Whether flushes can be undone. */

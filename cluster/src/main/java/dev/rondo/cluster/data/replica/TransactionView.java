@@ -281,6 +281,16 @@ final class TransactionView implements Transaction.View {
   }
 
   @Override
+  public long hybridTime() {
+    return replica.nextHybridTime();
+  }
+
+  @Override
+  public long tombstonesRemovedUpTo(Key key) {
+    return replica.tombstonesRemovedUpTo(key.database());
+  }
+
+  @Override
   public long size(int database) {
     return rows.size(database);
   }

@@ -72,7 +72,7 @@ final class Promises {
             && !sources.offersClone().test(upTo)
             && !requests.hasWriteOlderThan(Math.min(ageMillis, settleAgeMillis) / 2);
     if (can) {
-      local.observe(upTo);
+      local.promised(upTo);
     }
     return can;
   }

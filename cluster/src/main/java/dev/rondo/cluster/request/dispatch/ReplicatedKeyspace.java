@@ -471,8 +471,9 @@ public final class ReplicatedKeyspace implements Keyspace {
   }
 
   @Override
-  public void scan(int database, long cursor, int maxKeys, Completion<ScanChunk> done) {
-    local.keyspace().scan(database, cursor, maxKeys, done);
+  public void scan(
+      int database, long cursor, int maxKeys, Consistency consistency, Completion<ScanChunk> done) {
+    local.keyspace().scan(database, cursor, maxKeys, consistency, done);
   }
 
   @Override

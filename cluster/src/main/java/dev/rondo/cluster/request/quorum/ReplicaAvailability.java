@@ -39,7 +39,7 @@ public final class ReplicaAvailability {
   }
 
   public Requirement requirement(Level level, List<NodeId> all) {
-    return Requirement.of(level, all, state::dataCentreOf, state.dataCentreOf(state.self()));
+    return Requirement.of(level, all, state);
   }
 
   /** The requirement of a level for a write; while the slot moves, for both rings. */
@@ -141,7 +141,7 @@ public final class ReplicaAvailability {
       return new StartingException("this node does not know the time yet");
     }
     if (state.awaitsOtherRegions()) {
-      return new StartingException("this region has restarted, and is catching up with the others");
+      return StartingException.catchingUp();
     }
     ClusterException refusal = refusal();
     if (refusal != null) {

@@ -2,6 +2,7 @@ package dev.rondo.cluster.request.quorum;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.network.peer.ClusterState;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,11 @@ public record Requirement(List<Part> parts) {
                 one.parts.stream().map(part -> part.of(ofOne)),
                 other.parts.stream().map(part -> part.of(ofOther)))
             .toList());
+  }
+
+  /** What a level requires of some replicas, for a request on this node. */
+  public static Requirement of(Level level, List<NodeId> replicas, ClusterState state) {
+    return of(level, replicas, state::dataCentreOf, state.dataCentreOf(state.self()));
   }
 
   /**

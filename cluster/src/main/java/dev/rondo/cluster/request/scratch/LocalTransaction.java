@@ -79,7 +79,15 @@ public final class LocalTransaction implements OpenTransaction {
   public ScratchView newView() {
     closeView();
     view =
-        new ScratchView(replica, replica.store().actor(), this::read, keyspace, host, 0, nowMillis);
+        new ScratchView(
+            replica,
+            replica.store().actor(),
+            this::read,
+            keyspace,
+            Consistency.ONE,
+            host,
+            0,
+            nowMillis);
     return view;
   }
 

@@ -1,6 +1,7 @@
 package dev.rondo.cluster.request.scratch;
 
 import dev.rondo.cluster.data.keyspace.Change;
+import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.KeyEvent;
 import dev.rondo.cluster.data.keyspace.KeyEventListener;
 import dev.rondo.cluster.data.keyspace.Keyspace;
@@ -11,6 +12,7 @@ import dev.rondo.cluster.data.keyspace.UsedKey;
 import dev.rondo.cluster.data.replica.RecordedEvents;
 import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.cluster.data.replica.RetriedTransaction;
+import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanChunk;
@@ -25,7 +27,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +61,7 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
   private final Source source;
   private final long actor;
   private final Keyspace keyspace;
+  private final Consistency consistency;
   private final OpenTransaction.Host host;
   private final long nowMillis;
 
@@ -94,13 +99,14 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
   /**
    * @param versions creates entries from changes
    * @param actor names the writes in the versions that the work sees
-   * @param keyspace is scanned and counted
+   * @param keyspace is scanned and counted, at the level {@code consistency}
    */
   public ScratchView(
       Replica versions,
       long actor,
       Source source,
       Keyspace keyspace,
+      Consistency consistency,
       OpenTransaction.Host host,
       int expectedKeys,
       long nowMillis) {
@@ -111,6 +117,7 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
     this.memory = new ScratchMemory(host::reserve);
     this.source = source;
     this.keyspace = keyspace;
+    this.consistency = consistency;
     this.host = host;
     this.nowMillis = nowMillis;
     this.events = versions.writes().recorder();
@@ -271,6 +278,11 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
   }
 
   @Override
+  public @Nullable Entry stored(Key key) {
+    return copy(outside(key), false).stored();
+  }
+
+  @Override
   public @Nullable Entry estimate(Key key) {
     Key real = outside(key);
     Entry found = scanned.get(real);
@@ -419,10 +431,27 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
   }
 
   @Override
+  public <T> Optional<T> await(Consumer<Completion<T>> operation) {
+    return Optional.of(host.await(operation));
+  }
+
+  @Override
+  public long hybridTime() {
+    return versions.nextHybridTime();
+  }
+
+  @Override
+  public long tombstonesRemovedUpTo(Key key) {
+    return versions.tombstonesRemovedUpTo(outside(key).database());
+  }
+
+  @Override
   public long size(int database) {
     int there = outside(database);
     long before =
-        flushed.contains(there) ? 0 : host.<Long>await(done -> keyspace.count(there, done));
+        flushed.contains(there)
+            ? 0
+            : host.<Long>await(done -> keyspace.count(there, null, consistency, done));
     return before + added.getOrDefault(there, 0L);
   }
 
@@ -437,7 +466,8 @@ public final class ScratchView implements Transaction.View, AutoCloseable {
     ScanChunk chunk =
         isFlushed
             ? new ScanChunk(ScanChunk.END, List.of())
-            : host.<ScanChunk>await(done -> keyspace.scan(there, cursor, maxKeys, done));
+            : host.<ScanChunk>await(
+                done -> keyspace.scan(there, cursor, maxKeys, consistency, done));
     List<ScanChunk.Row> rows = new ArrayList<>();
     scanned = new HashMap<>();
     for (ScanChunk.Row row : chunk.rows()) {

@@ -3,6 +3,7 @@ package dev.rondo.cluster.request.transaction;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.Timers;
+import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.Fence;
 import dev.rondo.cluster.data.keyspace.KeyLocks;
 import dev.rondo.cluster.data.keyspace.Keyspace;
@@ -149,6 +150,7 @@ final class ClusterTransaction implements OpenTransaction {
             local.writes().actors().cloning(),
             attempt.inputs,
             keyspace,
+            new Consistency(spec.level(), spec.level()),
             host,
             knownKeys(),
             Objects.requireNonNull(attempt.time).millis());

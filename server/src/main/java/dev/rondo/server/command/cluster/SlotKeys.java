@@ -68,7 +68,7 @@ final class SlotKeys {
       BiConsumer<Long, ReplyWriter> reply) {
     ChunkChain.read(
         call.keyspace(),
-        call.session().database(),
+        call,
         ScanChunk.cursorAt(slot, 0),
         CHUNK_KEYS,
         wantsMore,

@@ -36,7 +36,7 @@ record SlotStats(int first, int last, int order, int limit) {
     long[] counts = new long[Slots.COUNT];
     ChunkChain.read(
         local,
-        call.session().database(),
+        call,
         ScanChunk.cursorAt(asked.first, 0),
         CHUNK_KEYS,
         chunk -> {

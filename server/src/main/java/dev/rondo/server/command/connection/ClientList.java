@@ -90,7 +90,7 @@ final class ClientList {
   private static Set<Session> touched(Map<Session, WatchedKeys> watching, Transaction.View view) {
     Set<Session> touched = new HashSet<>();
     watching.forEach((session, watched) -> {
-      if (watched.keys().stream().anyMatch(key -> watched.isTouched(key, view.read(key)))) {
+      if (watched.keys().stream().anyMatch(key -> watched.isTouched(key, view))) {
         touched.add(session);
       }
     });

@@ -25,7 +25,6 @@ import dev.rondo.server.session.ChosenLevels;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.TrackingOptions;
 import dev.rondo.server.session.TransactionState;
-import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.key.Key;
 import java.util.BitSet;
 import java.util.List;
@@ -387,7 +386,7 @@ public final class Dispatcher implements CommandContext {
     String replyText = error;
     if (spec != null && spec.is(ENDS_TRANSACTION)) {
       session.multi().transaction(null);
-      session.multi().watched(WatchedKeys.NONE);
+      session.multi().unwatch();
       replyText = ErrorReplies.execAbort(error);
     }
     if (session.multi().transaction() == null && (spec == null || !spec.is(KEEPS_CACHING_FLAG))) {

@@ -111,7 +111,7 @@ public final class MigrateCommand {
                   Transaction.Kind.READS,
                   view -> {
                     Map<Key, List<byte[]>> commands = new LinkedHashMap<>();
-                    Map<Key, WatchedKeys.@Nullable Version> versions = new LinkedHashMap<>();
+                    Map<Key, WatchedKeys.Version> versions = new LinkedHashMap<>();
                     for (Key key : keys) {
                       Entry entry = view.read(key);
                       if (entry != null) {
@@ -224,7 +224,7 @@ public final class MigrateCommand {
         List<Key> taken, WatchedKeys sent, Transaction.View view) {
       List<Key> changed = new ArrayList<>();
       for (Key key : taken) {
-        if (sent.isTouched(key, view.read(key))) {
+        if (sent.isTouched(key, view)) {
           changed.add(key);
         } else {
           view.update(key, DELETE);

@@ -10,7 +10,6 @@ import static dev.rondo.server.command.table.CommandGroup.SERVER;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
-import dev.rondo.server.command.scan.KeyCount;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.storage.Done;
@@ -27,7 +26,7 @@ final class DatabaseCommands {
 
   List<CommandSpec> rows() {
     return List.of(
-        CommandSpec.named("dbsize", 1, SERVER, KeyCount::run)
+        CommandSpec.named("dbsize", 1, SERVER, DatabaseCommands::size)
             .flags(READONLY, FAST)
             .categories("keyspace")
             .tips("request_policy:all_shards", "response_policy:agg_sum")
@@ -91,5 +90,14 @@ final class DatabaseCommands {
           return true;
         },
         (_, out) -> out.ok());
+  }
+
+  private static void size(Invocation call) {
+    call.keyspace()
+        .count(
+            call.session().database(),
+            call.coveredSlots(),
+            call.consistency(),
+            call.answering((size, out) -> out.integer(size)));
   }
 }

@@ -4,36 +4,34 @@ import dev.rondo.server.session.SubscriptionKind;
 import dev.rondo.storage.Completion;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntConsumer;
 
 /** Sends published messages to the subscribers on other nodes. Thread-safe. */
 @FunctionalInterface
 public interface Broadcast {
   /** For a single node: does nothing. */
-  Broadcast NONE = (_, _, _) -> {};
+  Broadcast NONE = (_, _, _, receivers) -> receivers.accept(0);
 
   /**
-   * Sends a message to the other live nodes that may have a subscriber; does not wait, and reports
-   * no failures.
+   * Sends a message to the other nodes that may have a subscriber.
    *
    * @param kind CHANNEL or SHARD_CHANNEL
+   * @param receivers is told, on any thread, how many clients of this region have received it
    */
-  void toOtherNodes(SubscriptionKind kind, byte[] channel, byte[] message);
+  void toOtherNodes(SubscriptionKind kind, byte[] channel, byte[] message, IntConsumer receivers);
+
+  /** Counts the receivers as {@link #toOtherNodes} does, without a message. */
+  default void countReceivers(SubscriptionKind kind, byte[] channel, IntConsumer receivers) {
+    receivers.accept(0);
+  }
 
   /** Runs a task, on any thread, once all nodes send the messages of some new subscriptions. */
   default void whenSubscribed(SubscriptionKind kind, List<String> names, Runnable task) {
     task.run();
   }
 
-  /** Runs a task when the other nodes have received, or missed, what this thread sent before. */
+  /** Runs a task when the other nodes of this region have the earlier messages, or stay silent. */
   default void whenArrived(Runnable task) {
-    task.run();
-  }
-
-  /**
-   * As {@link #whenArrived}, but only for published messages, which need no question if none is in
-   * flight.
-   */
-  default void whenPublished(Runnable task) {
     task.run();
   }
 

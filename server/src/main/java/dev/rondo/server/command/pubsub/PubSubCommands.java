@@ -27,12 +27,14 @@ import dev.rondo.server.session.OwnSubscriptions;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.SubscriptionKind;
 import dev.rondo.server.session.Subscriptions;
+import dev.rondo.storage.Completion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 
 /** Declares the commands on channels. */
 public final class PubSubCommands {
@@ -133,7 +135,6 @@ public final class PubSubCommands {
         CommandSpec.named("publish", 3, PUBSUB, call -> publish(SubscriptionKind.CHANNEL, call))
             .flags(CommandFlag.PUBSUB, LOADING, STALE, FAST, MAY_REPLICATE)
             .channels(new ChannelSpec(false, false))
-            .countsReceivers(args -> subscriptions.receivers(SubscriptionKind.CHANNEL, args[1]))
             .complexity("O(N+M) with N subscribers and M patterns")
             .since("2.0.0")
             .summary("Sends a message to all subscribers of a channel."),
@@ -142,8 +143,6 @@ public final class PubSubCommands {
             .flags(CommandFlag.PUBSUB, LOADING, STALE, FAST, MAY_REPLICATE)
             .keys(KeySpec.one("not_key"))
             .channels(new ChannelSpec(false, false))
-            .countsReceivers(
-                args -> subscriptions.receivers(SubscriptionKind.SHARD_CHANNEL, args[1]))
             .complexity("O(N) with N subscribers")
             .since("7.0.0")
             .summary("Sends a message to all subscribers of a shard channel."));
@@ -253,26 +252,39 @@ public final class PubSubCommands {
   private void publish(SubscriptionKind kind, Invocation call) {
     byte[] channel = call.argument(1);
     byte[] message = call.argument(2);
-    int receivers;
-    if (call.keyspace() instanceof EnclosingTransaction transaction) {
-      ClientConnection sender = call.session().connection();
-      transaction.afterCommit(
-          () -> send(kind, channel, message, sender), MESSAGE_BYTES + call.requestBytes());
-      receivers = subscriptions.receivers(kind, channel);
-    } else {
-      receivers = send(kind, channel, message, null);
+    ClientConnection sender = call.session().connection();
+    if (!(call.keyspace() instanceof EnclosingTransaction transaction)) {
+      Completion<Integer> done = call.answering((receivers, out) -> out.integer(receivers));
+      send(kind, channel, message, sender, done::success);
+      return;
     }
+    boolean isAlone = broadcast.equals(Broadcast.NONE);
+    Supplier<IntConsumer> amendment = isAlone ? null : transaction.amendment();
+    transaction.afterCommit(
+        () -> send(kind, channel, message, sender, amendment == null ? _ -> {} : amendment.get()),
+        MESSAGE_BYTES + call.requestBytes());
+    // a script uses the count before the message is sent
+    int elsewhere =
+        isAlone || amendment != null
+            ? 0
+            : transaction.askOnce(
+                kind + Bytes.text(channel),
+                done -> broadcast.countReceivers(kind, channel, done::success));
+    int receivers = elsewhere + subscriptions.receivers(kind, channel);
     call.reply(out -> out.integer(receivers));
   }
 
   /**
-   * @param sender gets its own message behind its pending replies; null for none
+   * @param sender gets its own message behind its pending replies
    */
-  private int send(
-      SubscriptionKind kind, byte[] channel, byte[] message, @Nullable ClientConnection sender) {
-    int receivers = subscriptions.publish(kind, channel, message, sender);
-    broadcast.toOtherNodes(kind, channel, message);
-    return receivers;
+  private void send(
+      SubscriptionKind kind,
+      byte[] channel,
+      byte[] message,
+      ClientConnection sender,
+      IntConsumer receivers) {
+    int here = subscriptions.publish(kind, channel, message, sender);
+    broadcast.toOtherNodes(kind, channel, message, elsewhere -> receivers.accept(here + elsewhere));
   }
 
   // PUBSUB.

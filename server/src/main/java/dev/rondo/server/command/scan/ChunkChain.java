@@ -27,14 +27,14 @@ public final class ChunkChain {
       Completion<Long> done) {
     BitSet slots = call.coveredSlots();
     if (slots == null) {
-      read(call.keyspace(), call.session().database(), cursor, chunkKeys, wantsMore, done);
+      read(call.keyspace(), call, cursor, chunkKeys, wantsMore, done);
     } else {
       readSlots(call, slots, cursor, chunkKeys, wantsMore, done);
     }
   }
 
   /** Starts reading the keys of some slots. The other slots are skipped without being read. */
-  static void readSlots(
+  private static void readSlots(
       Invocation call,
       BitSet slots,
       long cursor,
@@ -49,7 +49,12 @@ public final class ChunkChain {
     chain(
         (at, chunk) ->
             call.keyspace()
-                .scan(database, at, chunkKeys, Completions.map(chunk, all -> within(slots, all))),
+                .scan(
+                    database,
+                    at,
+                    chunkKeys,
+                    call.consistency(),
+                    Completions.map(chunk, all -> within(slots, all))),
         skip(slots, cursor),
         wantsMore,
         done);
@@ -68,7 +73,7 @@ public final class ChunkChain {
   }
 
   /**
-   * Starts reading.
+   * Starts reading the selected database of a client, in all slots.
    *
    * @param cursor where to begin
    * @param chunkKeys about how many keys to take at a time
@@ -77,12 +82,17 @@ public final class ChunkChain {
    */
   public static void read(
       Keyspace keyspace,
-      int database,
+      Invocation call,
       long cursor,
       int chunkKeys,
       Predicate<ScanChunk> wantsMore,
       Completion<Long> done) {
-    chain((at, chunk) -> keyspace.scan(database, at, chunkKeys, chunk), cursor, wantsMore, done);
+    int database = call.session().database();
+    chain(
+        (at, chunk) -> keyspace.scan(database, at, chunkKeys, call.consistency(), chunk),
+        cursor,
+        wantsMore,
+        done);
   }
 
   private static void chain(

@@ -86,7 +86,7 @@ public final class CommandSpec {
   private Function<byte[][], List<Integer>> secrets = _ -> List.of();
   private @Nullable Waiting waiting;
   private @Nullable ChannelSpec channels;
-  private ToIntFunction<byte[][]> receivers = _ -> 0;
+
   private @Nullable Function<byte[][], Optional<String>> unnamedKeys;
   private @Nullable CommandSpec container;
   private final Map<String, CommandSpec> subcommands = new LinkedHashMap<>();
@@ -300,12 +300,6 @@ public final class CommandSpec {
     return this;
   }
 
-  /** For a command that publishes: counts the clients of this node that a call reaches. */
-  public CommandSpec countsReceivers(ToIntFunction<byte[][]> count) {
-    receivers = count;
-    return this;
-  }
-
   /**
    * For a command that may read keys which its arguments do not name: finds the option that makes a
    * call do so. Only users who may read all keys may make such a call.
@@ -481,11 +475,6 @@ public final class CommandSpec {
   /** The channels of a call; null for a command that has nothing to do with channels. */
   public @Nullable ChannelSpec channels() {
     return channels;
-  }
-
-  /** See {@link #countsReceivers}. */
-  public int receivers(byte[][] args) {
-    return receivers.applyAsInt(args);
   }
 
   /** The option with which a call reads keys that its arguments do not name. */

@@ -1,5 +1,6 @@
 package dev.rondo.server.command.transactions;
 
+import dev.rondo.cluster.async.Completions;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
@@ -18,6 +19,7 @@ public final class ExecCommand {
       throw new CommandException("ERR EXEC without MULTI");
     }
     if (state.isAborted()) {
+      session.multi().unwatch();
       QueuedTransaction.end(session);
       throw new CommandException("EXECABORT Transaction discarded because of previous errors.");
     }
@@ -34,7 +36,7 @@ public final class ExecCommand {
         call.session(),
         call.keyspace(),
         call.consistency(),
-        call.answering(ExecCommand::answer));
+        Completions.after(transaction.watched()::release, call.answering(ExecCommand::answer)));
   }
 
   private static void answer(Optional<QueuedTransaction.Replies> replies, ReplyWriter out) {

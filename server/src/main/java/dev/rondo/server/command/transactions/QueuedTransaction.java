@@ -188,10 +188,10 @@ public final class QueuedTransaction {
     return count > 0 && boundaries.get(count);
   }
 
-  /** Ends a session's MULTI, and forgets what it watches. */
+  /** Ends a session's MULTI. The transaction that was made of it keeps the watched keys. */
   public static void end(Session session) {
     session.multi().transaction(null);
-    session.multi().watched(WatchedKeys.NONE);
+    session.multi().handOverWatched();
   }
 
   public List<Queued> queue() {
@@ -349,6 +349,7 @@ public final class QueuedTransaction {
     private final BitSet completed = new BitSet();
 
     private final PostponedLines lines = new PostponedLines();
+    private @Nullable Amendments amendments;
 
     private @Nullable ReplyBuffer written;
 
@@ -387,7 +388,7 @@ public final class QueuedTransaction {
       }
       session.database(firstDatabase); // an earlier run may have selected another
       for (Key key : watched.keys()) {
-        if (watched.isTouched(key, view.peek(key))) {
+        if (watched.isTouched(key, view)) {
           return Optional.empty();
         }
       }
@@ -407,6 +408,13 @@ public final class QueuedTransaction {
       if (runner == null || !runner.afterCommit(task, bytes)) {
         afterCommit.add(task);
       }
+    }
+
+    private Amendments amendments() {
+      if (amendments == null) {
+        amendments = new Amendments();
+      }
+      return amendments;
     }
 
     private void runDeferred() {
@@ -430,6 +438,10 @@ public final class QueuedTransaction {
         TransactionKeyspace inside =
             new TransactionKeyspace(view, keyspace.replicas(), this::defer, lines::add);
         Denial denial = queued.denial();
+        if (queued.publishes()) {
+          int index = lengths.size();
+          inside.amendment(() -> amendments().add(index));
+        }
         if (denial == null) {
           inside.hasReported(isRestartable() && completed.get(lengths.size()));
           view.runPart(() -> {
@@ -467,7 +479,11 @@ public final class QueuedTransaction {
     public void success(Optional<Replies> replies) {
       lines.write();
       runDeferred();
-      done.success(replies);
+      if (amendments == null) {
+        done.success(replies);
+      } else {
+        amendments.apply(replies.orElseThrow(), amended -> done.success(Optional.of(amended)));
+      }
     }
 
     @Override

@@ -17,6 +17,7 @@ import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.KeySpec;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.TransactionState;
+import dev.rondo.server.session.WatchTable;
 import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.key.Key;
 import java.util.LinkedHashMap;
@@ -26,6 +27,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Declares MULTI, DISCARD, WATCH and UNWATCH; EXEC's work is in {@link ExecCommand}. */
 public final class TransactionCommands {
+  private final @Nullable WatchTable table;
+
+  /** For a cluster, whose tombstones show every change. */
+  public TransactionCommands() {
+    this.table = null;
+  }
+
+  /** For a single node. */
+  public TransactionCommands(WatchTable table) {
+    this.table = table;
+  }
+
   /** The declarations of these commands. */
   public List<CommandSpec> rows() {
     return List.of(
@@ -50,7 +63,7 @@ public final class TransactionCommands {
             .since("2.0.0")
             .complexity("O(N) with N queued commands")
             .summary("Forgets the queued commands."),
-        CommandSpec.named("watch", -2, TRANSACTIONS, TransactionCommands::watch)
+        CommandSpec.named("watch", -2, TRANSACTIONS, this::watch)
             .flags(NOSCRIPT, LOADING, STALE, FAST, ALLOW_BUSY, CONTROLS_TRANSACTION)
             .keys(KeySpec.allFrom(1, 1, "RO"))
             .since("2.2.0")
@@ -77,32 +90,36 @@ public final class TransactionCommands {
       throw new CommandException("ERR DISCARD without MULTI");
     }
     session.multi().transaction(null);
-    session.multi().watched(WatchedKeys.NONE);
+    session.multi().unwatch();
     call.replyOk();
   }
 
   private static void unwatch(Invocation call) {
-    call.session().multi().watched(WatchedKeys.NONE);
+    call.session().multi().unwatch();
     call.replyOk();
   }
 
-  private static void watch(Invocation call) {
+  private void watch(Invocation call) {
     Session session = call.session();
     if (session.multi().transaction() != null) {
       throw new CommandException("ERR WATCH inside MULTI is not allowed");
     }
     List<Key> keys = call.keys();
+    WatchedKeys watched = session.multi().watching();
     call.transact(
         keys,
         view -> {
-          Map<Key, WatchedKeys.@Nullable Version> versions = new LinkedHashMap<>();
+          Map<Key, WatchedKeys.State> states = new LinkedHashMap<>();
           for (Key key : keys) {
-            versions.put(key, WatchedKeys.Version.of(view.peek(key)));
+            states.put(key, WatchedKeys.State.of(key, view));
+            if (table != null) {
+              watched.listIn(table, key);
+            }
           }
-          return versions;
+          return states;
         },
-        (versions, out) -> {
-          session.multi().watched(session.multi().watched().and(versions));
+        (states, out) -> {
+          watched.add(states);
           out.ok();
         });
   }

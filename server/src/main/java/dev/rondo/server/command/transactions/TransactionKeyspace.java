@@ -12,6 +12,10 @@ import dev.rondo.storage.Completion;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanChunk;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +34,8 @@ public final class TransactionKeyspace implements Keyspace, EnclosingTransaction
   private final ObjLongConsumer<Runnable> whenItCounts;
   private @Nullable RuntimeException abortCause;
   private boolean hasReported;
+  private @Nullable Supplier<IntConsumer> amendment;
+  private Map<String, Integer> answers = Map.of();
 
   /**
    * @param replicas the number of replicas per key
@@ -82,6 +88,21 @@ public final class TransactionKeyspace implements Keyspace, EnclosingTransaction
     afterCommit.accept(task, bytes);
   }
 
+  void amendment(Supplier<IntConsumer> ofCommand) {
+    amendment = ofCommand;
+  }
+
+  @Override
+  public @Nullable Supplier<IntConsumer> amendment() {
+    return amendment;
+  }
+
+  @Override
+  public int askOnce(String question, Consumer<Completion<Integer>> ask) {
+    answers = answers.isEmpty() ? new HashMap<>() : answers;
+    return answers.computeIfAbsent(question, _ -> view.await(ask).orElse(0));
+  }
+
   @Override
   public void whenItCounts(Runnable task, long bytes) {
     whenItCounts.accept(task, bytes);
@@ -117,7 +138,8 @@ public final class TransactionKeyspace implements Keyspace, EnclosingTransaction
   }
 
   @Override
-  public void scan(int database, long cursor, int maxKeys, Completion<ScanChunk> done) {
+  public void scan(
+      int database, long cursor, int maxKeys, Consistency consistency, Completion<ScanChunk> done) {
     complete(() -> view.scan(database, cursor, maxKeys), done);
   }
 

@@ -5,6 +5,7 @@ import dev.rondo.cluster.membership.gossip.MemberState;
 import dev.rondo.cluster.node.Node;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -30,9 +31,13 @@ public record MemberStop(Node node, Scheduler scheduler) {
     return hasSuccessor;
   }
 
-  /** Passes this node's work to the others. */
-  public void handOver() {
-    awaitTimers(done -> scheduler.schedule(0, () -> node.handOver(done)));
+  /**
+   * Passes this node's work to the others.
+   *
+   * @param whenSent runs a task when they have the messages for their subscribers
+   */
+  public void handOver(Consumer<Runnable> whenSent) {
+    awaitTimers(done -> scheduler.schedule(0, () -> node.handOver(() -> whenSent.accept(done))));
   }
 
   /** Blocks the stopping thread until a timer has run the task that it is given. */

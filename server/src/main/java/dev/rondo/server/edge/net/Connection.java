@@ -78,7 +78,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
     ReplySender sender = new ReplySender(context, channel, session, this::socketIsFree);
     this.flow =
         new FlowControl(context, channel, session, received, replies, sender, this::resumeInput);
-    this.mover = new ConnectionMover(this, context, affinity, replies, sender);
+    this.mover = new ConnectionMover(this, affinity, replies, sender);
     this.output = new ConnectionOutput(this, context, channel, replies, sender, flow);
     this.input = new ConnectionInput(this, context, channel, received, replies, flow, output);
   }

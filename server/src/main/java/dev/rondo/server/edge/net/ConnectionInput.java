@@ -290,7 +290,6 @@ final class ConnectionInput implements RequestSink {
       return;
     }
     connection.loop().coalescing().count();
-    connection.mover().started(reply.running.spec());
     if (!reply.delivered) {
       reserve(reply, command);
       session.stopwatch().series(true); // this command has left no end

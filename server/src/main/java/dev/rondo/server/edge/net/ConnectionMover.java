@@ -1,16 +1,13 @@
 package dev.rondo.server.edge.net;
 
 import dev.rondo.cluster.network.netty.LoopAffinity;
-import dev.rondo.server.command.table.CommandGroup;
-import dev.rondo.server.command.table.CommandSpec;
 
 /**
  * Moves a client to another event loop without reordering its commands. Each loop has its own links
  * to the other nodes, so a command from the new loop could overtake one from the old loop.
  *
- * <p>Therefore no request starts until the open ones are answered, and the other nodes have the
- * messages that the client has published. A client that always has open requests loses one round
- * trip. Used only on the connection's event loop.
+ * <p>Therefore no request starts until the open ones are answered. A client that always has open
+ * requests loses one round trip. Used only on the connection's event loop.
  */
 final class ConnectionMover {
   private enum Phase {
@@ -19,27 +16,22 @@ final class ConnectionMover {
     /** Open requests are awaited. */
     DRAINING,
 
-    /** Published messages are awaited, or the channel is between two loops. */
+    /** The channel is between two loops. */
     LEAVING
   }
 
   private final Connection connection;
-  private final NetworkContext context;
+
   private final LoopAffinity affinity;
   private final ReplyQueue replies;
   private final ReplySender sender;
 
   private Phase phase = Phase.STAYING;
-  private boolean mayHavePublished;
 
   ConnectionMover(
-      Connection connection,
-      NetworkContext context,
-      LoopAffinity affinity,
-      ReplyQueue replies,
-      ReplySender sender) {
+      Connection connection, LoopAffinity affinity, ReplyQueue replies, ReplySender sender) {
     this.connection = connection;
-    this.context = context;
+
     this.affinity = affinity;
     this.replies = replies;
     this.sender = sender;
@@ -48,12 +40,6 @@ final class ConnectionMover {
   /** Whether new requests must wait for the end of a move. */
   boolean holdsRequests() {
     return phase != Phase.STAYING;
-  }
-
-  /** A command of the client has started. */
-  void started(CommandSpec spec) {
-    mayHavePublished |=
-        spec.group() == CommandGroup.PUBSUB || spec.group() == CommandGroup.SCRIPTING;
   }
 
   /** Replies were given to the socket. The caller must then resume the requests that may run. */
@@ -68,11 +54,7 @@ final class ConnectionMover {
       phase = Phase.STAYING; // the client may not read before its next requests are received
     } else if (replies.pending() == 0 && sender.isEmpty()) {
       phase = Phase.LEAVING;
-      if (mayHavePublished) {
-        context.whenPublished().accept(() -> connection.execute(this::leave));
-      } else {
-        leave();
-      }
+      leave();
     }
   }
 

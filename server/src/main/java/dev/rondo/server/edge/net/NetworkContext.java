@@ -22,8 +22,6 @@ import java.util.function.Supplier;
  * What all connections share.
  *
  * @param whenClosed is notified of each client that has disconnected
- * @param whenPublished runs a task when the other nodes have the messages that this thread
- *     published
  * @param maxWaitMillis see {@link RequestWaits}
  * @param pipelineMode see {@link PipelineOrder}
  * @param defaultAccount the user of clients that have not logged in
@@ -43,7 +41,6 @@ public record NetworkContext(
     WaitingMemory waitingMemory,
     OpenRequests openRequests,
     UnsentInvalidations invalidations,
-    Consumer<Runnable> whenPublished,
     LongSupplier maxWaitMillis,
     Supplier<PipelineOrder.Mode> pipelineMode,
     Supplier<RequestLimits> requestLimits,

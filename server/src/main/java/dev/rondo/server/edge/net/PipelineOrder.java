@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *   single-key                           its slot     the lane of all slots
  *   push, ZADD, XADD in a cluster        its slot     that, and all earlier writes
  *   script, EXEC, multi-key              all slots    all other lanes
+ *   PUBLISH                              none         all earlier commands but PUBLISH
  *   any other, a <i>barrier</i>                 none         all earlier commands
  * </pre>
  *
@@ -54,6 +55,10 @@ public final class PipelineOrder {
   private static final InFlightCommand BARRIER =
       new InFlightCommand(Lanes.ALL_SLOTS, true, null, false);
 
+  /** Consecutive messages overlap, because each stream to another node keeps their order. */
+  private static final InFlightCommand MESSAGE =
+      new InFlightCommand(Lanes.ALL_SLOTS, true, null, false);
+
   private final Session session;
   private final Dispatcher dispatcher;
   private final boolean inCluster;
@@ -61,6 +66,7 @@ public final class PipelineOrder {
   private final Lanes lanes;
   private final Runnable whenReady;
   private int barriers;
+  private int messages;
 
   /** The mode, read once for each command, because the setting may change at any time. */
   private Mode present = Mode.CONNECTION;
@@ -84,8 +90,8 @@ public final class PipelineOrder {
 
   /** Whether a command may be dispatched while others are unanswered. */
   public boolean mayOverlap(Command command) {
-    if (barriers > 0) {
-      return false;
+    if (barriers > 0 || messages > 0) {
+      return barriers == 0 && command.spec().publishes();
     }
     present = mode.get();
     if (onlyBuildsTransaction(command)) {
@@ -180,6 +186,10 @@ public final class PipelineOrder {
       return queued;
     }
 
+    if (command.spec().publishes()) {
+      messages++;
+      return MESSAGE;
+    }
     if (lanes.isEmpty()) {
       present = mode.get();
     }
@@ -196,6 +206,8 @@ public final class PipelineOrder {
   public void end(InFlightCommand inFlight) {
     if (inFlight == BARRIER) {
       barriers--;
+    } else if (inFlight == MESSAGE) {
+      messages--;
     } else {
       lanes.end(inFlight);
     }
@@ -203,7 +215,7 @@ public final class PipelineOrder {
 
   /** See {@link ReplyTarget#beforeRetry}. */
   public void beforeRetry(InFlightCommand inFlight, Consumer<Boolean> mayRetry) {
-    if (inFlight == BARRIER) {
+    if (inFlight == BARRIER || inFlight == MESSAGE) {
       mayRetry.accept(true);
     } else {
       lanes.beforeRetry(inFlight, mayRetry);

@@ -6,6 +6,6 @@ public interface RemoteSubscribers {
   /** For a single node. */
   RemoteSubscribers NONE = _ -> {};
 
-  /** Sends a notification to the live nodes that may have a subscriber; does not wait. */
+  /** Sends a notification to the nodes that may have a subscriber; does not wait. */
   void send(KeyNotification notification);
 }

@@ -11,7 +11,6 @@ import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryCodec;
 import dev.rondo.storage.key.Key;
-import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.ScanChunk;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Encodes and decodes the replies to a {@link ForwardRequest}: {@code server/FORWARD.md}. The reply
@@ -86,7 +86,10 @@ public final class ForwardReplyCodec {
   }
 
   public static byte[] chunk(ScanChunk chunk) {
-    FieldWriter out = begin();
+    return chunk(begin(), chunk);
+  }
+
+  static byte[] chunk(FieldWriter out, ScanChunk chunk) {
     out.i64(chunk.nextCursor()).varint(chunk.rows().size());
     for (ScanChunk.Row row : chunk.rows()) {
       out.bytes(row.key().bytes()).bytes(EntryCodec.encodeSizedVersion(row.entry()));
@@ -99,11 +102,8 @@ public final class ForwardReplyCodec {
     return decode(bytes, in -> chunk(database, in));
   }
 
-  private static ScanChunk chunk(int database, FieldReader in) {
-    long next = in.i64();
-    if (next < 0 || next >>> 32 >= Slots.COUNT) {
-      throw new MalformedMessageException("no cursor: " + next);
-    }
+  static ScanChunk chunk(int database, FieldReader in) {
+    long next = RequestReader.cursor(in);
     Supplier<ScanChunk.Row> row =
         () ->
             new ScanChunk.Row(
@@ -117,6 +117,18 @@ public final class ForwardReplyCodec {
     } catch (StoreException e) {
       throw new MalformedMessageException(String.valueOf(e.getMessage()));
     }
+  }
+
+  /** Encodes the numbers of receivers of a batch of messages. */
+  public static byte[] receivers(List<Integer> counts) {
+    FieldWriter out = begin();
+    counts.forEach(out::varint);
+    return out.done();
+  }
+
+  public static List<Integer> decodeReceivers(int messages, byte[] bytes) {
+    return decode(
+        bytes, in -> Stream.generate(() -> in.varint(Integer.MAX_VALUE)).limit(messages).toList());
   }
 
   /** Encodes a number, such as a count of keys or a hybrid time. */
@@ -169,11 +181,11 @@ public final class ForwardReplyCodec {
         });
   }
 
-  private static FieldWriter begin() {
+  static FieldWriter begin() {
     return new FieldWriter().u8(ForwardCodec.VERSION);
   }
 
-  private static <T> T decode(byte[] bytes, Function<FieldReader, T> reader) {
+  static <T> T decode(byte[] bytes, Function<FieldReader, T> reader) {
     FieldReader in = new FieldReader(bytes);
     in.expectVersion(ForwardCodec.VERSION);
     T reply = reader.apply(in);

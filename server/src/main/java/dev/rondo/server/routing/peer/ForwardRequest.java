@@ -8,6 +8,7 @@ import dev.rondo.cluster.network.transport.FieldReader;
 import dev.rondo.cluster.network.transport.FieldWriter;
 import dev.rondo.cluster.network.transport.Kind;
 import dev.rondo.cluster.network.transport.MalformedMessageException;
+import dev.rondo.cluster.upgrade.KeptFor;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.acl.ForeignAccounts;
 import dev.rondo.server.command.Bytes;
@@ -19,8 +20,11 @@ import dev.rondo.server.session.SubscriptionKind;
 import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.key.Key;
+import dev.rondo.storage.version.VectorClock;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request from one node's command layer to another's. Each record declares its number, and how it
@@ -251,10 +255,14 @@ public sealed interface ForwardRequest {
     private void writeWatched(FieldWriter out) {
       out.varint(watched.size());
       for (Key key : watched.keys()) {
-        WatchedKeys.Version version = watched.version(key);
-        out.key(key).u8(version == null ? 0 : 1);
-        if (version != null) {
-          out.clock(version.clock()).i64(version.elementsTime()).i64(version.expiryTime());
+        out.key(key);
+        switch (watched.state(key)) {
+          case WatchedKeys.Absence absence when absence.equals(WatchedKeys.Absence.UNDATED) ->
+              out.u8(0);
+          case WatchedKeys.Version(VectorClock clock, long elementsTime, long expiryTime) ->
+              out.u8(1).clock(clock).i64(elementsTime).i64(expiryTime);
+          case WatchedKeys.Absence(VectorClock changes, long since) ->
+              out.u8(2).clock(changes).i64(since);
         }
       }
     }
@@ -292,11 +300,57 @@ public sealed interface ForwardRequest {
    * @param lastSlot the last slot to scan
    */
   record Scan(int database, long cursor, int maxKeys, int lastSlot) implements ForwardRequest {
+    @KeptFor(version = 12)
     static final Kind<Scan, RequestReader> KIND =
         new Kind<>(
             3,
             (m, out) -> out.u8(m.database).i64(m.cursor).varint(m.maxKeys).u16(m.lastSlot),
             in -> new Scan(in.u8(), in.i64(), in.varint(10_000), in.slot()));
+  }
+
+  /**
+   * Asks for the node's next live keys and write intents; answered with a {@link ReplicaChunk}.
+   *
+   * @param epoch of the sender's ring
+   * @param maxKeys the approximate limit on the number of keys
+   */
+  record ScanReplica(long epoch, Level level, int database, long cursor, int maxKeys)
+      implements ForwardRequest {
+    static final Kind<ScanReplica, RequestReader> KIND =
+        new Kind<>(
+            100,
+            (m, out) ->
+                out.i64(m.epoch)
+                    .u8(Caller.code(m.level))
+                    .u8(m.database)
+                    .i64(m.cursor)
+                    .varint(m.maxKeys),
+            in ->
+                new ScanReplica(
+                    in.i64(),
+                    Caller.level(in.u8()),
+                    in.u8(),
+                    RequestReader.cursor(in),
+                    in.varint(10_000)));
+  }
+
+  /**
+   * Asks for the numbers of keys in those of some slots for which the node's copy alone satisfies a
+   * level; answered with {@link SlotSizes}.
+   *
+   * @param epoch of the sender's ring
+   */
+  record CountSlots(long epoch, Level level, int database, BitSet slots) implements ForwardRequest {
+    static final Kind<CountSlots, RequestReader> KIND =
+        new Kind<>(
+            101,
+            (m, out) ->
+                out.i64(m.epoch)
+                    .u8(Caller.code(m.level))
+                    .u8(m.database)
+                    .bytes(m.slots.toByteArray()),
+            in ->
+                new CountSlots(in.i64(), Caller.level(in.u8()), in.u8(), RequestReader.slots(in)));
   }
 
   /**
@@ -306,12 +360,101 @@ public sealed interface ForwardRequest {
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Publish(SubscriptionKind kind, byte[] channel, byte[] message) implements ForwardRequest {
+    @KeptFor(version = 12)
     static final Kind<Publish, RequestReader> KIND =
         new Kind<>(
             5,
             (m, out) ->
                 out.u8(SUBSCRIPTION_KINDS.indexOf(m.kind)).bytes(m.channel).bytes(m.message),
             in -> new Publish(in.oneOf(CHANNEL_KINDS), in.bulk(), in.bulk()));
+  }
+
+  /** What a stream of {@link Messages} carries. */
+  sealed interface Message {
+    /** The message of a PUBLISH. */
+    record Published(Publish publish) implements Message {}
+
+    /** A keyspace event. */
+    record Event(KeyNotification notification) implements Message {}
+
+    default List<byte[]> channels() {
+      return switch (this) {
+        case Published(Publish publish) -> List.of(publish.channel());
+        case Event(KeyNotification event) -> event.channels();
+      };
+    }
+
+    default long bytes() {
+      return switch (this) {
+        case Published(Publish publish) ->
+            (long) publish.channel().length + publish.message().length;
+        case Event(KeyNotification event) -> event.key().bytes().length;
+      };
+    }
+
+    private void write(FieldWriter out) {
+      switch (this) {
+        case Published(Publish publish) -> Publish.KIND.writer().accept(publish, out.flag(false));
+        case Event(KeyNotification event) -> Events.write(event, out.flag(true));
+      }
+    }
+
+    private static Message read(RequestReader in) {
+      return in.flag()
+          ? new Event(Events.read(in))
+          : new Published(Publish.KIND.reader().apply(in));
+    }
+  }
+
+  /**
+   * Messages that a stream has dropped.
+   *
+   * @param ageMillis how long ago the last of them was published
+   * @param channels empty if there are too many to list
+   */
+  record Gap(long ageMillis, List<String> channels) {}
+
+  /**
+   * A batch of a stream of messages; answered with the number of receivers of each.
+   *
+   * @param stream the id of the stream
+   * @param first the number of the first message
+   * @param gap the messages that were dropped before it; null for none
+   */
+  record Messages(long stream, long first, @Nullable Gap gap, List<Message> messages)
+      implements ForwardRequest {
+    static final Kind<Messages, RequestReader> KIND =
+        new Kind<>(
+            102,
+            Messages::write,
+            in ->
+                new Messages(
+                    in.i64(),
+                    in.varint(),
+                    in.flag() ? new Gap(in.varint(), in.names()) : null,
+                    in.list(4, MAX_BATCH, () -> Message.read(in))));
+
+    private void write(FieldWriter out) {
+      out.i64(stream).varint(first).flag(gap != null);
+      if (gap != null) {
+        out.varint(gap.ageMillis()).list(gap.channels(), name -> out.bytes(Bytes.of(name)));
+      }
+      out.list(messages, message -> message.write(out));
+    }
+  }
+
+  /**
+   * Asks how many clients of the node a message would reach; answered with a number.
+   *
+   * @param kind CHANNEL or SHARD_CHANNEL
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Receivers(SubscriptionKind kind, byte[] channel) implements ForwardRequest {
+    static final Kind<Receivers, RequestReader> KIND =
+        new Kind<>(
+            103,
+            (m, out) -> out.u8(SUBSCRIPTION_KINDS.indexOf(m.kind)).bytes(m.channel),
+            in -> new Receivers(in.oneOf(CHANNEL_KINDS), in.bulk()));
   }
 
   /** Asks for a hybrid time later than all that the node has seen; answered with a number. */
@@ -327,6 +470,7 @@ public sealed interface ForwardRequest {
 
   /** Asks how many keys the node holds; answered with a number. */
   record Count(int database) implements ForwardRequest {
+    @KeptFor(version = 12)
     static final Kind<Count, RequestReader> KIND =
         new Kind<>(4, (m, out) -> out.u8(m.database), in -> new Count(in.u8()));
   }
@@ -372,11 +516,13 @@ public sealed interface ForwardRequest {
 
   /** Keyspace notifications for the node's subscribers; no answer. */
   record Events(List<KeyNotification> notifications) implements ForwardRequest {
+    @KeptFor(version = 12)
     static final Kind<Events, RequestReader> KIND =
         new Kind<>(
             9,
             (m, out) -> out.list(m.notifications, each -> write(each, out)),
             in -> new Events(in.list(4, MAX_BATCH, () -> read(in))));
+
     private static final int ON_KEY_CHANNEL = 1;
     private static final int ON_EVENT_CHANNEL = 2;
 

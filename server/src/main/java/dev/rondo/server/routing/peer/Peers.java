@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -71,6 +72,11 @@ public final class Peers {
 
   public long nanoTime() {
     return nanoClock.getAsLong();
+  }
+
+  /** When a request that begins now times out. */
+  public long deadlineNanos() {
+    return nanoTime() + TimeUnit.MILLISECONDS.toNanos(settings.requestTimeoutMillis());
   }
 
   public void after(long millis, Runnable task) {

@@ -7,10 +7,10 @@ import dev.rondo.server.command.Bytes;
 import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** Reads the fields of a forwarded request, under the size limits of this node's own clients. */
 final class RequestReader extends FieldReader {
@@ -67,11 +67,29 @@ final class RequestReader extends FieldReader {
 
   WatchedKeys watched() {
     int size = count(3, Integer.MAX_VALUE);
-    Map<Key, WatchedKeys.@Nullable Version> versions = new LinkedHashMap<>();
+    Map<Key, WatchedKeys.State> versions = new LinkedHashMap<>();
     for (int i = 0; i < size; i++) {
       Key key = new Key(u8(), bulk());
-      versions.put(key, varint(1) == 0 ? null : new WatchedKeys.Version(clock(), i64(), i64()));
+      versions.put(
+          key,
+          switch (varint(2)) {
+            case 0 -> WatchedKeys.Absence.UNDATED;
+            case 1 -> new WatchedKeys.Version(clock(), i64(), i64());
+            default -> new WatchedKeys.Absence(clock(), i64());
+          });
     }
     return WatchedKeys.of(versions);
+  }
+
+  static long cursor(FieldReader in) {
+    long cursor = in.i64();
+    if (cursor >>> 32 >= Slots.COUNT) {
+      throw new MalformedMessageException("no cursor: " + cursor);
+    }
+    return cursor;
+  }
+
+  static BitSet slots(FieldReader in) {
+    return BitSet.valueOf(in.bytes(Slots.COUNT / Byte.SIZE));
   }
 }

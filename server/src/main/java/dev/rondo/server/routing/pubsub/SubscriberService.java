@@ -3,6 +3,7 @@ package dev.rondo.server.routing.pubsub;
 import dev.rondo.server.command.pubsub.Broadcast;
 import dev.rondo.server.keyspace.events.RemoteSubscribers;
 import dev.rondo.server.routing.peer.ForwardReplyCodec;
+import dev.rondo.server.routing.peer.ForwardRequest;
 import dev.rondo.server.routing.peer.ForwardRequest.Events;
 import dev.rondo.server.routing.peer.ForwardRequest.LeaseFilter;
 import dev.rondo.server.routing.peer.ForwardRequest.Publish;
@@ -12,36 +13,46 @@ import dev.rondo.server.routing.peer.Peers;
 import dev.rondo.server.routing.peer.RequestHandlers;
 import dev.rondo.server.session.Subscriptions;
 import dev.rondo.storage.Completion;
+import java.time.InstantSource;
 
-/**
- * Pub/sub between nodes: delivers the messages of other nodes, and creates the senders of this
- * node's.
- */
+/** Pub/sub between nodes: delivers the messages of other nodes, and sends this node's. */
 public final class SubscriberService {
-  private final Peers peers;
+
   private final Subscriptions subscriptions;
   private final HeldFilters held;
   private final GrantedFilters granted;
+  private final ClusterBroadcast broadcast;
+  private final MessageReceiver receiver;
 
-  public SubscriberService(Peers peers, Subscriptions subscriptions) {
-    this.peers = peers;
+  public SubscriberService(Peers peers, Subscriptions subscriptions, InstantSource clock) {
     this.subscriptions = subscriptions;
     this.held = new HeldFilters(peers);
     this.granted = new GrantedFilters(peers, subscriptions);
+    this.broadcast = new ClusterBroadcast(peers, held, granted);
+    this.receiver = new MessageReceiver(subscriptions, clock);
   }
 
-  /** Creates a sender of published messages. */
-  public Broadcast newBroadcast() {
-    return new ClusterBroadcast(peers, held, granted);
+  /** The sender of published messages. */
+  public Broadcast broadcast() {
+    return broadcast;
   }
 
-  /** Creates a sender of keyspace events. */
-  public RemoteSubscribers newEventBroadcast() {
-    return new EventBroadcast(peers.state(), peers.forwarder(), held);
+  /** The sender of keyspace events. */
+  public RemoteSubscribers eventBroadcast() {
+    return broadcast;
+  }
+
+  /** Runs a task when the nodes of all regions have this node's messages, or stay silent. */
+  public void whenSent(Runnable task) {
+    broadcast.whenConfirmed(_ -> true, task);
   }
 
   public void addHandlers(RequestHandlers table) {
     table
+        .on(
+            ForwardRequest.Messages.class,
+            (_, batch, done) -> done.success(ForwardReplyCodec.receivers(receiver.receive(batch))))
+        .number(ForwardRequest.Receivers.class, m -> subscriptions.receivers(m.kind(), m.channel()))
         .notice(Publish.class, m -> subscriptions.publish(m.kind(), m.channel(), m.message()))
         .notice(Events.class, m -> m.notifications().forEach(e -> e.publish(subscriptions)))
         .on(

@@ -4,30 +4,54 @@ import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Answers;
 import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.async.Loop;
+import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.DelegatingKeyspace;
 import dev.rondo.cluster.data.keyspace.Keyspace;
 import dev.rondo.cluster.data.keyspace.Level;
-import dev.rondo.cluster.data.replica.Replica;
+import dev.rondo.cluster.data.replica.RequestBarrier;
 import dev.rondo.cluster.network.peer.ClusterState;
+import dev.rondo.cluster.request.quorum.StartingException;
+import dev.rondo.cluster.upgrade.Feature;
+import dev.rondo.cluster.upgrade.KeptFor;
 import dev.rondo.server.routing.peer.ForwardReplyCodec;
 import dev.rondo.server.routing.peer.ForwardRequest;
+import dev.rondo.server.routing.peer.ForwardRequest.CountSlots;
+import dev.rondo.server.routing.peer.ForwardRequest.ScanReplica;
+import dev.rondo.server.routing.peer.ForwardRetries;
 import dev.rondo.server.routing.peer.Peers;
+import dev.rondo.server.routing.peer.ReplicaChunk;
+import dev.rondo.server.routing.peer.SlotSizes;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
+import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.ScanChunk;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The coordinator's keyspace, in which scans and counts include the keys of all nodes. While every
- * node is a replica of every key, no other node is asked.
+ * The coordinator's keyspace, in which scans and counts include the keys of all nodes, and every
+ * write that a read at their level would see.
  */
 public final class FanOutKeyspace extends DelegatingKeyspace {
+  /** How many doubtful keys of a chunk are read concurrently. */
+  private static final int READS_AT_ONCE = 128;
+
+  /** During a rolling upgrade, more keys than these are estimated instead of scanned. */
+  @KeptFor(version = 12)
+  private static final long MAX_SCANNED_KEYS = 20_000;
+
   private final ClusterState state;
   private final Peers peers;
-  private final Replica local;
+  private final OwnKeys own;
   private final Flusher flusher;
 
   /** Empties databases on all members, behind a barrier. */
@@ -37,14 +61,13 @@ public final class FanOutKeyspace extends DelegatingKeyspace {
 
   /**
    * @param coordinator reads and writes keys
-   * @param local this node's own copies
    */
-  public FanOutKeyspace(Peers peers, Keyspace coordinator, Replica local, Flusher flusher) {
+  public FanOutKeyspace(Peers peers, Keyspace coordinator, OwnKeys own, Flusher flusher) {
     super(coordinator);
     this.flusher = flusher;
     this.state = peers.state();
     this.peers = peers;
-    this.local = local;
+    this.own = own;
   }
 
   /** Needs every node: fails with UNAVAILABLE, and does nothing, when one is unreachable. */
@@ -53,104 +76,208 @@ public final class FanOutKeyspace extends DelegatingKeyspace {
     new ClusterFlush(peers, flusher).start(databases, done);
   }
 
-  /**
-   * Reads a chunk from one replica of the cursor's slot, with the following slots for which it is
-   * also the nearest. Recent writes that the replica has not received yet may be missing.
-   */
   @Override
-  public void scan(int database, long cursor, int maxKeys, Completion<ScanChunk> done) {
+  public void scan(
+      int database, long cursor, int maxKeys, Consistency consistency, Completion<ScanChunk> done) {
+    whenReadable(
+        consistency.read(), done, new Scan(database, cursor, maxKeys, consistency, done)::start);
+  }
+
+  /** Runs a task after the checks and the barrier that a read of any key has to pass. */
+  private void whenReadable(Level level, Completion<?> done, Runnable task) {
+    RequestBarrier barrier = own.replica().barrier();
     if (state.isProvisional()) {
       done.failure(ClusterException.provisional());
-    } else if (peers.haveNoOtherKeys(replicas())) {
-      local.keyspace().scan(database, cursor, maxKeys, done);
+    } else if (state.scopeOf(level).awaitsOtherRegions()) {
+      done.failure(StartingException.catchingUp());
+    } else if (barrier == null) {
+      task.run();
     } else {
-      int slot = (int) (cursor >>> 32);
-      chunk(database, cursor, maxKeys, state.readers(state.replicas(slot)), 0, done);
+      barrier.pass(
+          List.of(), level, peers.deadlineNanos(), Completions.then(done, _ -> task.run()));
     }
   }
 
-  private void chunk(
-      int database,
-      long cursor,
-      int maxKeys,
-      List<NodeId> readers,
-      int next,
-      Completion<ScanChunk> done) {
-    if (next == readers.size()) {
-      done.failure(ClusterException.unavailable("no replica of a slot can be reached"));
-      return;
+  /** The attempts to read one chunk. */
+  private final class Scan {
+    private final int database;
+    private final long cursor;
+    private final int maxKeys;
+    private final Consistency consistency;
+    private final Level level;
+    private final ClusterState scope;
+    private final Completion<ScanChunk> done;
+    private final ForwardRetries retries = new ForwardRetries(peers);
+
+    Scan(
+        int database,
+        long cursor,
+        int maxKeys,
+        Consistency consistency,
+        Completion<ScanChunk> done) {
+      this.database = database;
+      this.cursor = cursor;
+      this.maxKeys = maxKeys;
+      this.consistency = consistency;
+      this.level = consistency.read();
+      this.scope = state.scopeOf(level);
+      this.done = done;
     }
-    NodeId node = readers.get(next);
-    int lastSlot = lastSlotOf(node, (int) (cursor >>> 32));
-    if (node.equals(state.self())) {
-      ScanRun.read(local.keyspace(), database, cursor, maxKeys, lastSlot, done);
-      return;
+
+    /** Asks the replicas of the cursor's slot, which in a large database fill the chunk alone. */
+    void start() {
+      List<NodeId> readers =
+          scope.readers(scope.replicasOfLevel(level, scope.replicas(ScanChunk.slotOf(cursor))));
+      if (readers.isEmpty()) {
+        retry();
+      } else {
+        ask(own.needsOneCopy(level) ? readers.subList(0, 1) : readers);
+      }
     }
-    peers.ask(
-        node,
-        new ForwardRequest.Scan(database, cursor, maxKeys, lastSlot),
-        reply -> ForwardReplyCodec.decodeChunk(database, reply),
-        Completions.orElse(done, () -> chunk(database, cursor, maxKeys, readers, next + 1, done)));
+
+    private void ask(List<NodeId> nodes) {
+      QuorumScan.run(
+          scope,
+          level,
+          cursor,
+          nodes,
+          this::list,
+          listing -> {
+            List<NodeId> all =
+                listing.isCutShort() && 2 * listing.rows().size() < maxKeys
+                    ? liveNodes(level)
+                    : nodes;
+            if (all.size() > nodes.size()) {
+              ask(all);
+            } else if (listing.end() == cursor) {
+              retry();
+            } else {
+              readDoubtful(listing);
+            }
+          });
+    }
+
+    private void list(NodeId node, Completion<ReplicaChunk> answer) {
+      ScanReplica request = new ScanReplica(state.epoch(), level, database, cursor, maxKeys);
+      if (node.equals(state.self())) {
+        own.scan(request, answer);
+      } else if (state.has(Feature.EXACT_SCANS)) {
+        peers.ask(node, request, reply -> ReplicaChunk.decode(database, reply), answer);
+      } else {
+        peers.ask(
+            node,
+            new ForwardRequest.Scan(database, cursor, maxKeys, Slots.COUNT - 1),
+            reply -> new ReplicaChunk(ForwardReplyCodec.decodeChunk(database, reply), new BitSet()),
+            answer);
+      }
+    }
+
+    private void retry() {
+      ClusterException cause =
+          ClusterException.unavailable(
+              "read=%s cannot be met: too few replicas of slot %d have answered"
+                  .formatted(level, ScanChunk.slotOf(cursor)));
+      if (!retries.schedule(cause, true, this::start)) {
+        done.failure(cause);
+      }
+    }
+
+    private void readDoubtful(QuorumScan.Listing listing) {
+      List<ScanChunk.Row> rows = Collections.synchronizedList(new ArrayList<>(listing.rows()));
+      Loop.forEach(
+          listing.doubtful(),
+          READS_AT_ONCE,
+          (key, one) ->
+              read(
+                  key,
+                  false,
+                  consistency,
+                  Completions.<@Nullable Entry>then(
+                      one,
+                      entry -> {
+                        if (entry != null) {
+                          rows.add(new ScanChunk.Row(key, entry));
+                        }
+                        one.success(Done.DONE);
+                      })),
+          Completions.map(
+              done,
+              _ -> {
+                rows.sort(Comparator.comparingLong(row -> QuorumScan.positionOf(row.key())));
+                return new ScanChunk(
+                    listing.end() == ReplicaChunk.END ? ScanChunk.END : listing.end(), rows);
+              }));
+    }
   }
 
-  /**
-   * The last of the consecutive slots, starting at {@code slot}, that are read from a node. Another
-   * node is not asked for slots that it only replicates, because their records may be deferred.
-   */
-  private int lastSlotOf(NodeId node, int slot) {
-    int last = slot;
-    while (last + 1 < Slots.COUNT
-        && (state.replicas(last + 1).equals(state.replicas(last))
-            || node.equals(state.nearest(last + 1, Level.Named.ONE)))) {
-      last++;
-    }
-    return last;
+  /** The live nodes of the ring that a level concerns, including this one. */
+  private List<NodeId> liveNodes(Level level) {
+    List<NodeId> nodes = new ArrayList<>(peers.inRing());
+    nodes.addFirst(state.self());
+    return state.live(state.replicasOfLevel(level, nodes));
   }
 
-  /**
-   * The sum of the counts of all nodes that answer, extrapolated for the others, divided by the
-   * number of copies of a key. Exact on a node that has all keys; otherwise an estimate, because
-   * replicas may be behind.
-   */
   @Override
-  public void count(int database, Completion<Long> done) {
-    if (state.isProvisional()) {
-      done.failure(ClusterException.provisional());
-      return;
+  public void count(
+      int database, @Nullable BitSet slots, Consistency consistency, Completion<Long> done) {
+    BitSet counted = slots == null ? new BitSet(Slots.COUNT) : slots;
+    if (slots == null) {
+      counted.set(0, Slots.COUNT);
     }
-    if (peers.haveNoOtherKeys(replicas())) {
-      done.success(local.keyspace().size(database));
-      return;
-    }
-    List<NodeId> others = peers.inRing();
-    int copies = Math.max(1, state.replicas(0).size()); // the same for all slots
-    Answers.<Long>gather(
-        state.live(others),
-        (node, one) ->
-            peers.ask(
-                node, new ForwardRequest.Count(database), ForwardReplyCodec::decodeNumber, one),
-        answers -> {
-          List<Long> counts = new ArrayList<>(answers.values().values());
-          if (counts.isEmpty() || !state.isRecovering()) {
-            counts.add(local.keyspace().size(database));
+    Level level = consistency.read();
+    whenReadable(
+        level,
+        done,
+        () -> {
+          long estimate =
+              size(database) * (peers.inRing().size() + 1) / Math.max(1, state.replicas(0).size());
+          if (!state.has(Feature.EXACT_SCANS) && estimate > MAX_SCANNED_KEYS) {
+            done.success(estimate * counted.cardinality() / Slots.COUNT);
+            return;
           }
-          double sum = counts.stream().reduce(0L, Long::sum);
-          done.success(Math.round(sum * (others.size() + 1) / counts.size() / copies));
+          new QuorumCount(
+                  counted,
+                  (some, answers) ->
+                      count(new CountSlots(state.epoch(), level, database, some), answers),
+                  (cursor, maxKeys, chunk) -> scan(database, cursor, maxKeys, consistency, chunk),
+                  done)
+              .start();
         });
   }
 
+  /** Counts on this node first, and asks the others only if that leaves slots. */
+  private void count(CountSlots request, Consumer<Collection<SlotSizes>> answers) {
+    own.count(
+        request,
+        Completions.of(
+            mine -> {
+              if (!mine.slots().isEmpty() || !state.has(Feature.EXACT_SCANS)) {
+                answers.accept(List.of(mine));
+                return;
+              }
+              List<NodeId> others = liveNodes(request.level());
+              others.remove(state.self());
+              Answers.<SlotSizes>gather(
+                  others,
+                  (node, one) -> peers.ask(node, request, SlotSizes::decode, one),
+                  all -> answers.accept(all.values().values()));
+            },
+            _ -> answers.accept(List.of())));
+  }
+
+  /** Only the replicas together know that. */
   @Override
   public boolean isEmpty(int database) {
-    return peers.haveNoOtherKeys(replicas()) && local.keyspace().isEmpty(database);
+    return false;
   }
 
   @Override
   public long size(int database) {
-    return local.keyspace().size(database);
+    return own.replica().keyspace().size(database);
   }
 
   @Override
   public <T> void execute(Supplier<T> work, Completion<T> done) {
-    local.keyspace().execute(work, done);
+    own.replica().keyspace().execute(work, done);
   }
 }

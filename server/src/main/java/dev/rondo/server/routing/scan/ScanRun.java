@@ -1,13 +1,14 @@
 package dev.rondo.server.routing.scan;
 
 import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.Keyspace;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.ScanChunk;
 import java.util.List;
 
-/** Chunks of neighbouring slots: the part of a scan over all nodes that one node can answer. */
+/** Chunks of neighbouring slots: what a node of release 0.4.0 asks for in a scan. */
 final class ScanRun {
   private ScanRun() {}
 
@@ -19,7 +20,12 @@ final class ScanRun {
       int maxKeys,
       int lastSlot,
       Completion<ScanChunk> done) {
-    keyspace.scan(database, cursor, maxKeys, Completions.map(done, chunk -> clip(chunk, lastSlot)));
+    keyspace.scan(
+        database,
+        cursor,
+        maxKeys,
+        Consistency.ONE,
+        Completions.map(done, chunk -> clip(chunk, lastSlot)));
   }
 
   /**

@@ -291,6 +291,11 @@ final class MemoryStore implements Store, StoreTransaction.Rows {
   }
 
   @Override
+  public void sizes(int database, BitSet slots, Completion<int[]> done) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
   public long size(int database) {
     return sizes[database];
   }

@@ -23,8 +23,10 @@ class PubSubCommandsTest {
         new ArrayList<>(
             new PubSubCommands(
                     with.subscriptions,
-                    (kind, channel, message) ->
-                        broadcast.add(kind + " " + Bytes.text(channel) + " " + Bytes.text(message)),
+                    (kind, channel, message, receivers) -> {
+                      broadcast.add(kind + " " + Bytes.text(channel) + " " + Bytes.text(message));
+                      receivers.accept(0);
+                    },
                     () -> true,
                     false)
                 .rows());

@@ -67,7 +67,10 @@ final class ScriptingNode implements AutoCloseable {
     rows.addAll(
         new PubSubCommands(
                 new Subscriptions(),
-                (_, _, message) -> messages.add(Bytes.text(message)),
+                (_, _, message, receivers) -> {
+                  messages.add(Bytes.text(message));
+                  receivers.accept(0);
+                },
                 () -> false,
                 false)
             .rows());

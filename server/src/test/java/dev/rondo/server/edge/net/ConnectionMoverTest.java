@@ -37,7 +37,7 @@ final class ConnectionMoverTest {
     otherLoops.shutdownGracefully(0, 5, TimeUnit.SECONDS).syncUninterruptibly();
   }
 
-  /** A publisher whose next replies begin a move. */
+  /** A client whose next replies begin a move. */
   private NetFixture.Client dueToMove(EmbeddedChannel channel) {
     NetFixture.Client client = net.connect(channel);
     for (int i = 0; i < LoopAffinity.USES_PER_MOVE; i++) {
@@ -48,7 +48,7 @@ final class ConnectionMoverTest {
   }
 
   @Test
-  void noRequestStartsWhileOpenRequestsAndPublishedMessagesAreAwaited() {
+  void noRequestStartsWhileOpenRequestsAreAwaited() {
     NetFixture.Client client = dueToMove(new EmbeddedChannel());
     client.send("LATER a");
     client.send("LATER b");
@@ -57,13 +57,10 @@ final class ConnectionMoverTest {
 
     client.send("LATER c");
     assertThat(net.unanswered).hasSize(1);
-    assertThat(net.awaitingPublished).isEmpty();
 
     net.answerNext();
     net.endIteration();
     assertThat(client.received()).endsWith(bulk("a") + bulk("b"));
-    assertThat(net.awaitingPublished).hasSize(1);
-    assertThat(net.unanswered).isEmpty();
   }
 
   @Test
@@ -90,6 +87,5 @@ final class ConnectionMoverTest {
 
     client.send("LATER b");
     assertThat(net.unanswered).hasSize(1);
-    assertThat(net.awaitingPublished).isEmpty();
   }
 }

@@ -101,9 +101,6 @@ final class NetFixture implements AutoCloseable {
 
   boolean pipelineOverlap = true;
 
-  /** The moves that wait for published messages. */
-  final List<Runnable> awaitingPublished = new ArrayList<>();
-
   /** For the next clients; null keeps each on its own loop. */
   @Nullable LoopBalancer balancer;
 
@@ -190,7 +187,6 @@ final class NetFixture implements AutoCloseable {
             waitingMemory,
             openRequests,
             new UnsentInvalidations(),
-            awaitingPublished::add,
             () -> maxWaitMillis,
             () -> pipelineOverlap ? PipelineOrder.Mode.CONNECTION : PipelineOrder.Mode.STRICT,
             () -> RequestLimits.DEFAULT,
@@ -500,6 +496,11 @@ final class NetFixture implements AutoCloseable {
 
     @Override
     public long flushedUpTo(int database) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void sizes(int database, BitSet slots, Completion<int[]> done) {
       throw new UnsupportedOperationException();
     }
 

@@ -28,12 +28,12 @@ import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.version.RowVersion;
 import dev.rondo.storage.version.VectorClock;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -95,8 +95,8 @@ final class ForwardCodecTest {
       new ForwardRequest.Subscribers(SubscriptionKind.PATTERN, List.of("a*", ""));
 
   private static WatchedKeys watched() {
-    Map<Key, WatchedKeys.@Nullable Version> versions = new LinkedHashMap<>();
-    versions.put(new Key(5, Bytes.of("k")), null);
+    Map<Key, WatchedKeys.State> versions = new LinkedHashMap<>();
+    versions.put(new Key(5, Bytes.of("k")), WatchedKeys.Absence.UNDATED);
     versions.put(
         new Key(0, Bytes.of("l")),
         new WatchedKeys.Version(
@@ -123,6 +123,66 @@ final class ForwardCodecTest {
     for (int length = 0; length < command.length - 1; length++) {
       assertThat(ForwardCodec.guessKey(Arrays.copyOf(command, length))).isNull();
     }
+  }
+
+  private static void assertGolden(ForwardRequest request, String expected) {
+    byte[] bytes = ForwardCodec.encode(request);
+    assertThat(hex(bytes)).isEqualTo(expected);
+    assertThat(ForwardCodec.encode(decode(bytes))).isEqualTo(bytes);
+  }
+
+  @Test
+  void goldenScansAndCounts() {
+    BitSet slots = BitSet.valueOf(new long[] {0x0201});
+    assertGolden(
+        new ForwardRequest.ScanReplica(9, Level.Named.QUORUM, 2, 5, 300),
+        "0164" + "0000000000000009" + "03" + "02" + "0000000000000005" + "ac02");
+    assertGolden(
+        new ForwardRequest.CountSlots(9, Level.Named.QUORUM, 2, slots),
+        "0165" + "0000000000000009" + "03" + "02" + "020102");
+
+    SlotSizes sizes = new SlotSizes(slots, List.of(0, 300));
+    assertThat(hex(sizes.encode())).isEqualTo("01" + "020102" + "00" + "ac02");
+    assertThat(SlotSizes.decode(sizes.encode())).isEqualTo(sizes);
+    ReplicaChunk chunk = new ReplicaChunk(new ScanChunk(7, List.of()), slots);
+    assertThat(hex(chunk.encode())).isEqualTo("01" + "020102" + "0000000000000007" + "00");
+    assertThat(ReplicaChunk.decode(2, chunk.encode())).isEqualTo(chunk);
+  }
+
+  @Test
+  void goldenAbsence() {
+    WatchedKeys absent =
+        WatchedKeys.of(
+            Map.of(new Key(5, Bytes.of("k")), new WatchedKeys.Absence(VectorClock.EMPTY, 0x33)));
+    String start = "0102" + CALLER_HEX + "00" + "01" + "05016b";
+    assertGolden(
+        new ForwardRequest.Transaction(CALLER, List.of(), absent),
+        start + "02" + "00" + "0000000000000033");
+    assertGolden(new ForwardRequest.Transaction(CALLER, List.of(), absent.undated()), start + "00");
+  }
+
+  @Test
+  void goldenMessages() {
+    List<ForwardRequest.Message> messages =
+        List.of(
+            new ForwardRequest.Message.Published(
+                new ForwardRequest.Publish(SubscriptionKind.CHANNEL, Bytes.of("c"), Bytes.of("m"))),
+            new ForwardRequest.Message.Event(
+                new KeyNotification(new Key(5, Bytes.of("k")), "del", true, false)));
+    String start = "0166" + "0000000000000009" + "ac02";
+    assertGolden(
+        new ForwardRequest.Messages(9, 300, null, messages),
+        start + "00" + "02" + "00" + "000163016d" + "01" + "05010364656c016b");
+    assertGolden(
+        new ForwardRequest.Messages(9, 300, new ForwardRequest.Gap(7, List.of("c")), List.of()),
+        start + "01" + "07" + "010163" + "00");
+    assertGolden(
+        new ForwardRequest.Receivers(SubscriptionKind.SHARD_CHANNEL, Bytes.of("c")),
+        "0167" + "01" + "0163");
+
+    byte[] receivers = ForwardReplyCodec.receivers(List.of(0, 300));
+    assertThat(hex(receivers)).isEqualTo("01" + "00" + "ac02");
+    assertThat(ForwardReplyCodec.decodeReceivers(2, receivers)).containsExactly(0, 300);
   }
 
   @Test

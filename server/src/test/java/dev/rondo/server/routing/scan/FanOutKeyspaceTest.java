@@ -12,13 +12,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Walks through the keys of five nodes, each key having two replicas. */
+/** Walks through the keys of five nodes, each key having three replicas. */
 final class FanOutKeyspaceTest {
   private static final int KEYS = 200;
   private static final Pattern BULK = Pattern.compile("\\$\\d+\r\n(.*?)\r\n");
@@ -28,7 +29,7 @@ final class FanOutKeyspaceTest {
 
   @BeforeEach
   void open() {
-    cluster = new FrontEnds(5, 2);
+    cluster = new FrontEnds(5, 3);
     here = cluster.node(0);
   }
 
@@ -96,16 +97,15 @@ final class FanOutKeyspaceTest {
     assertThat(walk(here, " type hash")).isEmpty();
   }
 
-  /** The first node asked is also a replica of the next slots, and may get their writes later. */
   @Test
-  void slotsWithoutACopyHereAreReadFromTheirCoordinators() {
-    cluster.ring.walksBackwards = true;
-
+  void anEmptyDatabaseIsScannedWithTwoRequestsToANodeAtMost() {
     assertThat(here.run("keys *")).isEqualTo("*0\r\n");
 
-    assertThat(cluster.network.forwarded)
-        .map(DirectNetwork.Forwarded::to)
-        .containsExactly(cluster.node(2).id, cluster.node(3).id, cluster.node(4).id);
+    assertThat(
+            cluster.network.forwarded.stream()
+                .collect(Collectors.groupingBy(DirectNetwork.Forwarded::to, Collectors.counting())))
+        .hasSize(4)
+        .allSatisfy((_, requests) -> assertThat(requests).isLessThanOrEqualTo(2));
   }
 
   @Test
@@ -126,11 +126,11 @@ final class FanOutKeyspaceTest {
   }
 
   @Test
-  void slotsWithoutAReplicaAreAnError() {
+  void slotsWithoutAMajorityAreAnError() {
     fill();
     cluster.ring.dead.add(cluster.node(2).id);
     cluster.ring.dead.add(cluster.node(3).id);
-    assertThat(here.run("keys *")).startsWith("-CLUSTERDOWN no replica of a slot");
+    assertThat(here.run("keys *")).startsWith("-CLUSTERDOWN read=QUORUM cannot be met");
   }
 
   @Test
@@ -153,18 +153,18 @@ final class FanOutKeyspaceTest {
   }
 
   @Test
-  void theSizeIsEstimatedWhenANodeIsSilent() {
+  void theSizeIsExactWhenANodeIsSilent() {
     fill();
     cluster.network.faults.addAll(Collections.nCopies(1, Fault.LOST));
-    String reply = here.run("dbsize");
-    assertThat(Integer.parseInt(reply.substring(1).strip())).isBetween(150, 250);
+    assertThat(here.run("dbsize")).isEqualTo(":200\r\n");
   }
 
   @Test
-  void smallClusterAsksNoOtherNode() {
+  void smallClusterAsksNoOtherNodeAtOne() {
     try (FrontEnds small = new FrontEnds(3, 3)) {
       FrontEnd node = small.node(0);
       node.run("set %s v".formatted(small.keyOf(node, "k")));
+      node.run("consistency one");
       assertThat(node.run("dbsize")).isEqualTo(":1\r\n");
       assertThat(bulks(node.run("keys *"))).hasSize(1);
       assertThat(walk(node, "")).hasSize(1);

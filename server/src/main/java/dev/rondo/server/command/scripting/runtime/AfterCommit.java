@@ -21,7 +21,7 @@ final class AfterCommit {
   private final Consumer<Runnable> whenArrived;
 
   /**
-   * @param whenArrived runs its argument when the other nodes have what this thread sent before
+   * @param whenArrived runs its argument when the other nodes have what was sent before
    */
   AfterCommit(ScratchMemory memory, Consumer<Runnable> whenArrived) {
     this.memory = memory;
@@ -40,9 +40,13 @@ final class AfterCommit {
     return tasks.isEmpty();
   }
 
-  /** Runs all tasks in their order, and then another one; perhaps on other threads. */
+  /**
+   * Runs all tasks in their order, and another one when their messages have arrived; perhaps on
+   * other threads.
+   */
   void run(Runnable then) {
-    for (runPortion(); !tasks.isEmpty(); runPortion()) {
+    while (!tasks.isEmpty()) {
+      runPortion();
       CompletableFuture<Boolean> arrived = new CompletableFuture<>();
       whenArrived.accept(() -> arrived.complete(true));
       if (!arrived.isDone()) {

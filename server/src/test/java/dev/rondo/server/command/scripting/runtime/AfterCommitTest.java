@@ -26,6 +26,8 @@ class AfterCommitTest {
     assertThat(held).hasPositiveValue();
 
     waiting.remove().run();
+    assertThat(ran).containsExactly("a", "b", "c");
+    waiting.remove().run();
     assertThat(ran).containsExactly("a", "b", "c", "reply");
     assertThat(waiting).isEmpty();
     assertThat(held).hasValue(0);

@@ -1,0 +1,239 @@
+package dev.rondo.server.routing.pubsub;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.rondo.cluster.Lists;
+import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.network.transport.Batcher;
+import dev.rondo.server.routing.peer.ForwardRequest.Gap;
+import dev.rondo.server.routing.peer.ForwardRequest.Message;
+import dev.rondo.server.routing.peer.ForwardRequest.Messages;
+import dev.rondo.server.routing.peer.Peers;
+import dev.rondo.storage.Completion;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The messages and keyspace events for one other node. They are numbered, and sent in batches, one
+ * at a time, until that node confirms them. While it is unreachable they are kept for a while. If
+ * some must be dropped, the next batch reports the {@link Gap}. See {@code server/FORWARD.md},
+ * "Message streams". Thread-safe.
+ */
+final class MessageStream {
+  /** How long an interruption is bridged. */
+  static final long BRIDGE_MILLIS = 10_000;
+
+  /** The limit of the messages that no client waits for. The others are limited as its requests. */
+  static final long MAX_BYTES = 32L << 20;
+
+  private static final Batcher.Limits BATCH = new Batcher.Limits(5000, 1 << 20);
+  private static final long RETRY_MILLIS = 50;
+
+  /** The memory of a message beside its channel and contents. */
+  private static final int MESSAGE_BYTES = 100;
+
+  /** Sends a batch, and reports how many clients have received each of its messages. */
+  interface Sender {
+    void send(NodeId node, Messages batch, Completion<List<Integer>> done);
+  }
+
+  private record Queued(Message message, long addedNanos, boolean isAwaited) {
+    long bytes() {
+      return MESSAGE_BYTES + message.bytes();
+    }
+  }
+
+  private record Waiter(long number, long sinceNanos, IntConsumer receivers) {}
+
+  final NodeId node;
+  private final long id;
+  private final Peers peers;
+  private final Sender sender;
+  private volatile boolean isClosed;
+
+  /** The messages that are not in flight; the last has the number before {@link #next}. */
+  @GuardedBy("this")
+  private final Deque<Queued> queue = new ArrayDeque<>();
+
+  @GuardedBy("this")
+  private final Queue<Waiter> waiters = new ArrayDeque<>();
+
+  @GuardedBy("this")
+  private long next;
+
+  @GuardedBy("this")
+  private long unawaitedBytes;
+
+  /** Whether a batch is in flight, or waits for its retry. Otherwise everything is confirmed. */
+  @GuardedBy("this")
+  private boolean isBusy;
+
+  /** The dropped messages that no confirmed batch has reported; null for none. */
+  @GuardedBy("this")
+  private @Nullable DroppedMessages dropped;
+
+  /**
+   * @param id differs from that of every other stream, also after a restart
+   */
+  MessageStream(NodeId node, long id, Peers peers, Sender sender) {
+    this.node = node;
+    this.id = id;
+    this.peers = peers;
+    this.sender = sender;
+  }
+
+  /**
+   * Adds a message.
+   *
+   * @param receivers is told how many clients have received it; 0 if the node stays silent. Null if
+   *     nobody waits
+   */
+  void add(Message message, @Nullable IntConsumer receivers) {
+    Queued queued = new Queued(message, peers.nanoTime(), receivers != null);
+    boolean wasBusy;
+    synchronized (this) {
+      if (receivers != null) {
+        waiters.add(new Waiter(next, queued.addedNanos(), receivers));
+      }
+      next++;
+      queue.add(queued);
+      count(queued, 1);
+      while (unawaitedBytes > MAX_BYTES && queue.size() > 1) {
+        dropOldest();
+      }
+      wasBusy = isBusy;
+      isBusy = true;
+    }
+    if (!wasBusy) {
+      send();
+    }
+  }
+
+  /** Runs a task when the node has confirmed the messages until now, or stays silent. */
+  void whenConfirmed(Runnable task) {
+    synchronized (this) {
+      if (isBusy) {
+        waiters.add(new Waiter(next - 1, peers.nanoTime(), _ -> task.run()));
+        return;
+      }
+    }
+    task.run();
+  }
+
+  @GuardedBy("this")
+  private void count(Queued queued, int sign) {
+    unawaitedBytes += queued.isAwaited() ? 0 : sign * queued.bytes();
+  }
+
+  @GuardedBy("this")
+  private Queued takeOldest() {
+    Queued oldest = queue.remove();
+    count(oldest, -1);
+    return oldest;
+  }
+
+  @GuardedBy("this")
+  private void dropOldest() {
+    Queued oldest = takeOldest();
+    if (dropped == null) {
+      dropped = new DroppedMessages();
+    }
+    dropped.add(oldest.message().channels(), oldest.addedNanos());
+  }
+
+  private void send() {
+    if (!peers.state().isLive(node)) {
+      pause();
+      return;
+    }
+    List<Queued> batch = new ArrayList<>();
+    long first;
+    DroppedMessages reported;
+    synchronized (this) {
+      first = next - queue.size();
+      for (long bytes = 0; !queue.isEmpty() && BATCH.allow(batch.size() + 1, bytes); ) {
+        batch.add(takeOldest());
+        bytes += batch.getLast().bytes();
+      }
+      reported = dropped;
+      dropped = null;
+    }
+    Gap gap = reported == null ? null : reported.gap(peers.nanoTime());
+    sender.send(
+        node,
+        new Messages(id, first, gap, Lists.map(batch, Queued::message)),
+        Completions.of(counts -> confirmed(first, counts), _ -> failed(batch, reported)));
+  }
+
+  private void confirmed(long first, List<Integer> counts) {
+    List<Waiter> answered = new ArrayList<>();
+    boolean hasMore;
+    synchronized (this) {
+      while (!waiters.isEmpty() && waiters.element().number() < first + counts.size()) {
+        answered.add(waiters.remove());
+      }
+      hasMore = !queue.isEmpty() || dropped != null;
+      isBusy = hasMore;
+    }
+    if (hasMore) {
+      send();
+    }
+    for (Waiter waiter : answered) {
+      int index = (int) Math.max(-1, waiter.number() - first);
+      waiter.receivers().accept(index < 0 ? 0 : counts.get(index));
+    }
+  }
+
+  private void failed(List<Queued> batch, @Nullable DroppedMessages reported) {
+    synchronized (this) {
+      DroppedMessages later = dropped;
+      dropped = reported;
+      for (Queued queued : batch.reversed()) {
+        queue.addFirst(queued);
+        count(queued, 1);
+      }
+      if (later != null) {
+        // the numbers of a batch are consecutive, so nothing before a gap can be sent any more
+        batch.forEach(_ -> dropOldest());
+        dropped = dropped == null ? later : dropped.and(later);
+      }
+    }
+    pause();
+  }
+
+  /** Gives up what is too old, and tries again unless the node has left the cluster. */
+  private void pause() {
+    boolean isLive = peers.state().isLive(node);
+    long now = peers.nanoTime();
+    long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(peers.settings().requestTimeoutMillis());
+    List<Waiter> released = new ArrayList<>();
+    synchronized (this) {
+      while (!waiters.isEmpty()
+          && (!isLive || now - waiters.element().sinceNanos() >= timeoutNanos)) {
+        released.add(waiters.remove());
+      }
+      while (!queue.isEmpty() && millisBetween(queue.element().addedNanos(), now) > BRIDGE_MILLIS) {
+        dropOldest();
+      }
+    }
+    released.forEach(waiter -> waiter.receivers().accept(0));
+    if (!isClosed) {
+      peers.after(RETRY_MILLIS, this::send);
+    }
+  }
+
+  /** Stops the retries, because the node has left the cluster. */
+  void close() {
+    isClosed = true;
+  }
+
+  static long millisBetween(long fromNanos, long toNanos) {
+    return TimeUnit.NANOSECONDS.toMillis(toNanos - fromNanos);
+  }
+}

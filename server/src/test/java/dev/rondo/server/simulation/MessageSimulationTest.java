@@ -1,0 +1,154 @@
+package dev.rondo.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.linearizability.Model;
+import dev.rondo.cluster.simulation.LinkQuality;
+import dev.rondo.cluster.simulation.Seeds;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** Pub/sub in a region is that of one server, and no subscriber misses a message unnoticed. */
+final class MessageSimulationTest {
+  private static final class Subscriber {
+    final SimConnection connection;
+    int closings;
+
+    Subscriber(SimCluster cluster, SimMember at, String subscription) {
+      connection = at.connect(Witness.NONE, Level.Named.QUORUM);
+      connection.whenClosed = () -> closings++;
+      List<Answer> answers = new ArrayList<>();
+      connection.send(List.of(subscription), answers::add);
+      cluster.simulation.runUntil(
+          "the subscription", Duration.ofSeconds(5), () -> !answers.isEmpty());
+    }
+
+    List<String> received() {
+      return connection.pushed.stream().map(push -> push.lines().toList().getLast()).toList();
+    }
+  }
+
+  private static void onThreeNodes(Consumer<SimCluster> scenario) {
+    Seeds.run(
+        Seeds.count(1, 20),
+        simulation ->
+            scenario.accept(SimCluster.of(simulation, 3).seeds(3).fixedShares().formed()));
+  }
+
+  @Test
+  void publishCountsAndReachesTheSubscribersOfAllNodesBeforeItsReply() {
+    onThreeNodes(cluster -> {
+      Subscriber one = new Subscriber(cluster, cluster.member(1), "SUBSCRIBE news");
+      Subscriber other = new Subscriber(cluster, cluster.member(2), "PSUBSCRIBE n*");
+      for (int i = 0; i < 30; i++) {
+        SimMember at = cluster.member(i % 3);
+        String publish = "PUBLISH news m" + i;
+        boolean isAlone = i % 2 == 0;
+        List<String> lines =
+            isAlone ? List.of(publish) : List.of("MULTI", "SET k" + i + " v", publish, "EXEC");
+
+        assertThat(cluster.ask(at, Level.Named.QUORUM, lines).text())
+            .isEqualTo(isAlone ? "2" : "OK, 2");
+        assertThat(one.received())
+            .isEqualTo(other.received())
+            .isEqualTo(SimClient.keys("m", i + 1));
+      }
+    });
+  }
+
+  @Test
+  void pipelinedMessagesShareRoundTrips() {
+    onThreeNodes(cluster -> {
+      Subscriber subscriber = new Subscriber(cluster, cluster.member(1), "SUBSCRIBE news");
+      cluster.network.setQuality(
+          new LinkQuality(Duration.ofMillis(9), Duration.ofMillis(10), 0, 0));
+      String pipeline = String.join(Model.THEN, SimClient.keys("PUBLISH news m", 200));
+
+      assertThat(SimClient.await(cluster, cluster.member(0), pipeline).millis()).isLessThan(100);
+      assertThat(subscriber.received()).isEqualTo(SimClient.keys("m", 200));
+    });
+  }
+
+  /** Publishes ten messages per second while a node hangs, and returns their number. */
+  private static int publishDuringHang(SimCluster cluster, int seconds) {
+    cluster.member(1).pause();
+    List<Exchange> writes = new ArrayList<>();
+    for (String key : SimClient.keys("k", 20)) {
+      writes.add(
+          SimClient.send(
+              cluster, cluster.member(0), Level.Named.QUORUM, "SET " + key + " v", _ -> {}));
+    }
+    List<Long> waits = new ArrayList<>();
+    for (String line : SimClient.keys("PUBLISH news m", 10 * seconds)) {
+      Exchange publish = SimClient.await(cluster, cluster.member(0), line);
+      assertThat(publish.reply()).isEqualTo("0");
+      waits.add(publish.millis());
+      cluster.simulation.runFor(Duration.ofMillis(100));
+    }
+    assertThat(waits.removeFirst())
+        .isLessThanOrEqualTo(writes.stream().mapToLong(Exchange::millis).max().orElseThrow());
+    assertThat(waits).allMatch(millis -> millis < 10);
+    cluster.member(1).resume();
+    cluster.simulation.runFor(Duration.ofSeconds(5));
+    return 10 * seconds;
+  }
+
+  @Test
+  void aShortInterruptionIsBridged() {
+    onThreeNodes(cluster -> {
+      Subscriber subscriber = new Subscriber(cluster, cluster.member(1), "SUBSCRIBE news");
+
+      int messages = publishDuringHang(cluster, 3);
+
+      assertThat(subscriber.received()).isEqualTo(SimClient.keys("m", messages));
+      assertThat(subscriber.closings).isZero();
+    });
+  }
+
+  @Test
+  void aGapClosesOnlyTheAffectedSubscribersOnceBeforeAnyLaterMessage() {
+    onThreeNodes(cluster -> {
+      Subscriber affected = new Subscriber(cluster, cluster.member(1), "PSUBSCRIBE n*");
+      Subscriber other = new Subscriber(cluster, cluster.member(1), "SUBSCRIBE sports");
+
+      publishDuringHang(cluster, 15);
+
+      assertThat(affected.closings).isOne();
+      assertThat(affected.received()).isSubsetOf("m0");
+      assertThat(other.closings).isZero();
+      Subscriber again = new Subscriber(cluster, cluster.member(1), "SUBSCRIBE news");
+      assertThat(cluster.ask(cluster.member(0), "PUBLISH news later").text()).isEqualTo("1");
+      assertThat(again.received()).containsExactly("later");
+      assertThat(again.closings).isZero();
+    });
+  }
+
+  @Test
+  void publishDoesNotWaitForAnotherRegion() {
+    Seeds.run(
+        Seeds.count(1),
+        simulation -> {
+          SimCluster cluster =
+              SimCluster.of(simulation, 4)
+                  .seeds(2)
+                  .centres(List.of("east", "west"))
+                  .fixedShares()
+                  .formed();
+          Subscriber far = new Subscriber(cluster, cluster.in("west").getFirst(), "SUBSCRIBE news");
+          cluster.in("west").forEach(SimMember::pause);
+
+          for (String line : SimClient.keys("PUBLISH news m", 20)) {
+            assertThat(SimClient.await(cluster, cluster.in("east").getFirst(), line).millis())
+                .isLessThan(10);
+          }
+          cluster.in("west").forEach(SimMember::resume);
+          simulation.runFor(Duration.ofSeconds(2));
+
+          assertThat(far.received()).isEqualTo(SimClient.keys("m", 20));
+        });
+  }
+}
