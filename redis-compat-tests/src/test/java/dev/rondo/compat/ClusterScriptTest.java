@@ -51,7 +51,7 @@ final class ClusterScriptTest {
 
   @Test
   void startFailsAtOnceWhenALaterNodeStops() throws IOException {
-    int second = RondoCluster.freePorts(1).getFirst();
+    int second = RondoCluster.freePortRange(2) + 1;
     try (ServerSocket taken = new ServerSocket(second, 1, InetAddress.getLoopbackAddress())) {
       String first = Integer.toString(taken.getLocalPort() - 1);
 
