@@ -1,5 +1,7 @@
 package dev.rondo.server.config;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -45,6 +47,14 @@ public record KeyspaceEvents(Set<EventClass> classes) {
   private static final Set<EventClass> ALL =
       Set.copyOf(EnumSet.range(EventClass.GENERIC, EventClass.MODULE));
 
+  private static final Logger LOG = LoggerFactory.getLogger(KeyspaceEvents.class);
+
+  /** Redis 8.8's class of a type that Rondo does not store. */
+  private static final char ARRAYS = 'a';
+
+  /** That class, and Redis 8.8's channels that name the changed fields of a hash. */
+  private static final String IGNORED = ARRAYS + "STIV";
+
   public static final KeyspaceEvents NONE = new KeyspaceEvents(Set.of());
 
   public KeyspaceEvents {
@@ -83,7 +93,7 @@ public record KeyspaceEvents(Set<EventClass> classes) {
 
         @Override
         public String allowed() {
-          return "letters of Ag$lshzxeKEtmdnoc, or \"\"";
+          return "letters of Ag$lshzxeKEtmdnoc, or \"\"; aSTIV are ignored";
         }
       };
 
@@ -115,6 +125,12 @@ public record KeyspaceEvents(Set<EventClass> classes) {
   private static Set<EventClass> classesOf(char letter) throws InvalidSettingException {
     if (letter == 'A') {
       return ALL;
+    }
+    if (IGNORED.indexOf(letter) >= 0) {
+      if (letter != ARRAYS) {
+        LOG.warn("notify-keyspace-events: '{}' is ignored; subkey channels get no events", letter);
+      }
+      return Set.of();
     }
     for (EventClass eventClass : EventClass.values()) {
       if (eventClass.letter == letter) {

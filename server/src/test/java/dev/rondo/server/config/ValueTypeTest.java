@@ -43,6 +43,7 @@ class ValueTypeTest {
             + "| normal 1 2 3 slave 268435456 67108864 60 pubsub 0 0 0",
         "notify-keyspace-events | '' | ''",
         "notify-keyspace-events | g | g",
+        "notify-keyspace-events | KEaSTIVh | hKE",
         "notify-keyspace-events | Egx | gxE",
         "notify-keyspace-events | KEA | AKE",
         "notify-keyspace-events | AKEmn | AKEm",

@@ -117,11 +117,12 @@ public final class SentinelClient {
 
   // The master.
 
+  /** Valkey says "primary" for "master". */
   private void sentinel(SentinelRequest request, ReplyWriter out) {
     switch (request.subcommand()) {
-      case "get-master-addr-by-name" -> address(request, out);
-      case "master" -> SentinelReplies.master(masterName(request), giveMaster(), others(), out);
-      case "masters" -> {
+      case "get-master-addr-by-name", "get-primary-addr-by-name" -> address(request, out);
+      case "master", "primary" -> SentinelReplies.master(masterName(request), giveMaster(), others(), out);
+      case "masters", "primaries" -> {
         request.requireSubcommandSize(2);
         Candidate master = giveMaster();
         out.array(sentinel.names().size());

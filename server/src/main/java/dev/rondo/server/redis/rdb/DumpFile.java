@@ -1,5 +1,6 @@
 package dev.rondo.server.redis.rdb;
 
+import org.jspecify.annotations.Nullable;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.rondo.storage.entry.Entry;
@@ -31,9 +32,20 @@ public final class DumpFile {
   /** The RDB version of Redis 8.8. */
   private static final int NEWEST_REDIS_VERSION = 14;
 
+  private static final int MARKER_BYTES = 40;
+
+  /**
+   * Ends a diskless transfer, and so the output of {@code redis-cli --rdb -}. A dump's own last
+   * bytes cannot match, because one of them is {@link DumpRecords#END}.
+   */
+  private static final Pattern MARKER = Pattern.compile("[0-9a-f]{" + MARKER_BYTES + "}");
+
+  private static final String UNKNOWN_RECORD = "it has a record in a format that is not supported";
+
   private final Path path;
   private final long size;
   private final int version;
+  private final int footerBytes;
   private final long checksum;
   private final Map<Integer, Long> sizes;
 
@@ -57,21 +69,48 @@ public final class DumpFile {
 
   private DumpFile(Path path, int version) throws IOException {
     this.path = path;
-    this.size = Files.size(path);
+    this.size = sizeWithoutEndMarker(path);
     this.version = version;
-    int footerBytes = version >= FIRST_WITH_CHECKSUM ? Long.BYTES : 0;
-    ByteBuffer tail = tail(1 + footerBytes);
-    if ((tail.get() & 0xff) != DumpRecords.END) {
-      throw damaged("its end is missing");
+    this.footerBytes = version >= FIRST_WITH_CHECKSUM ? Long.BYTES : 0;
+    if ((bytesBefore(path, size, 1 + footerBytes).get() & 0xff) != DumpRecords.END) {
+      throw withWrongEnd("its end is missing");
     }
     this.checksum = checksumOf(path, size - footerBytes);
-    long expected = footerBytes == 0 ? 0 : tail.getLong(); // 0 where rdbchecksum is off
+    long expected = storedChecksum(size);
     if (expected != 0 && expected != checksum) {
-      throw damaged("its checksum is wrong");
+      throw withWrongEnd("its checksum is wrong");
     }
-    this.sizes = count(footerBytes);
+    this.sizes = count(expected != 0);
     if (expected == 0) {
       decodeAll();
+    }
+  }
+
+  private static long sizeWithoutEndMarker(Path path) throws IOException {
+    long size = Files.size(path);
+    boolean isMarked =
+        size > HEADER_BYTES + MARKER_BYTES
+            && MARKER.matcher(ISO_8859_1.decode(bytesBefore(path, size, MARKER_BYTES))).matches();
+    return isMarked ? size - MARKER_BYTES : size;
+  }
+
+  /** The checksum of a dump that ends at a position; 0 if it has none, as with rdbchecksum off. */
+  private long storedChecksum(long end) throws IOException {
+    return footerBytes == 0 ? 0 : bytesBefore(path, end, footerBytes).getLong();
+  }
+
+  /** The failure of a file that does not end as a dump does. It may still begin with a whole one. */
+  private IOException withWrongEnd(String damage) throws IOException {
+    try (InputStream in = records()) {
+      DumpInput input = new DumpInput(in, size, _ -> {});
+      var _ = new DumpRecords(input, version).count();
+      long end = HEADER_BYTES + input.position() + footerBytes;
+      if (end < size && storedChecksum(end) == checksumOf(path, end - footerBytes)) {
+        return unreadable("%d bytes of something else follow the dump".formatted(size - end));
+      }
+      return damaged(damage);
+    } catch (BadPayloadException | UnsupportedRdbTypeException _) {
+      return damaged(damage);
     }
   }
 
@@ -108,9 +147,9 @@ public final class DumpFile {
     }
   }
 
-  private ByteBuffer tail(int count) throws IOException {
+  private static ByteBuffer bytesBefore(Path path, long end, int count) throws IOException {
     try (InputStream in = Files.newInputStream(path)) {
-      in.skipNBytes(size - count);
+      in.skipNBytes(end - count);
       return ByteBuffer.wrap(Arrays.copyOf(in.readNBytes(count), count))
           .order(ByteOrder.LITTLE_ENDIAN);
     }
@@ -133,18 +172,21 @@ public final class DumpFile {
     return crc;
   }
 
-  private Map<Integer, Long> count(int footerBytes) throws IOException {
+  /**
+   * @param isIntact whether a checksum has shown that the bytes are those that were written
+   */
+  private Map<Integer, Long> count(boolean isIntact) throws IOException {
     try (InputStream in = records()) {
       DumpInput input = new DumpInput(in, size, _ -> {});
       Map<Integer, Long> counted = new DumpRecords(input, version).count();
       if (HEADER_BYTES + input.position() + footerBytes != size) {
-        throw damaged("its records end before the file does");
+        throw isIntact ? unreadable(UNKNOWN_RECORD) : damaged("its records end before the file does");
       }
       return counted;
     } catch (BadPayloadException _) {
-      throw damaged("a record is invalid");
+      throw isIntact ? unreadable(UNKNOWN_RECORD) : damaged("a record is invalid");
     } catch (UnsupportedRdbTypeException e) {
-      throw unreadable(e);
+      throw unreadable(e.getMessage());
     }
   }
 
@@ -178,8 +220,8 @@ public final class DumpFile {
     return in;
   }
 
-  private IOException unreadable(RuntimeException cause) {
-    return new IOException(path + " cannot be read: " + cause.getMessage(), cause);
+  private IOException unreadable(@Nullable String why) {
+    return new IOException(path + " cannot be read: " + why);
   }
 
   private IOException damaged(String how) {
@@ -214,7 +256,7 @@ public final class DumpFile {
     try (InputStream in = records()) {
       new DumpRecords(new DumpInput(in, size, progress), version).read(receiver);
     } catch (BadPayloadException | UnsupportedRdbTypeException e) {
-      throw unreadable(e);
+      throw unreadable(e.getMessage());
     }
   }
 }

@@ -84,6 +84,9 @@ final class DumpRecords {
         case MODULE_DATA -> skipModuleValue();
         case KEY_METADATA -> skipKeyMetadata();
         default -> {
+          if (!RdbType.isValue(kind)) { // such a record need not begin with a key
+            throw new UnsupportedRdbTypeException(kind);
+          }
           values.accept(new Key(database, in.readString()), kind, expireAtMillis);
           expireAtMillis = Entry.NO_EXPIRY;
         }
@@ -140,7 +143,7 @@ final class DumpRecords {
   }
 
   private void skipValue(int type) throws IOException {
-    switch (type) {
+    switch (RdbType.of(type, version)) {
       case RdbType.STRING,
           RdbType.HASH_ZIPMAP,
           RdbType.LIST_ZIPLIST,
@@ -148,6 +151,7 @@ final class DumpRecords {
           RdbType.SORTED_SET_ZIPLIST,
           RdbType.HASH_ZIPLIST,
           RdbType.HASH_LISTPACK,
+          RdbType.HASH_EXPIRING_LISTPACK_RC,
           RdbType.SORTED_SET_LISTPACK,
           RdbType.SET_LISTPACK ->
           in.skipStrings(1);
@@ -155,6 +159,7 @@ final class DumpRecords {
       case RdbType.LIST_LISTPACKS -> skipItems(1, 1, 0);
       case RdbType.HASH -> skipItems(0, 2, 0);
       case RdbType.HASH_OF_VALKEY -> skipItems(0, 2, Long.BYTES);
+      case RdbType.HASH_EXPIRING_RC -> skipItems(1, 2, 0);
       case RdbType.HASH_EXPIRING -> {
         in.skip(Long.BYTES);
         skipItems(1, 2, 0);

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Redis 7.4             first(8) fields, and for each: expiry name value     first: when the first one expires;
  *                                                                            expiry: 0 for never, or 1 + time - first
  * Redis 7.4, few fields first(8) listpack(name value time ...)               time: 0 for never
+ * its release candidates: both without first, which counts as 1
  * Valkey 9              fields, and for each: name value time(8)             time: -1 for never
  * </pre>
  */
@@ -103,6 +104,7 @@ final class RdbCollections {
         long first = from.readLittleEndian(Long.BYTES);
         yield count -> hashWithExpiries(from, count, first);
       }
+      case RdbType.HASH_EXPIRING_RC -> count -> hashWithExpiries(from, count, 1);
       case RdbType.HASH_OF_VALKEY -> count -> hashOfValkey(from, count);
       case RdbType.SORTED_SET, RdbType.SORTED_SET_WITH_TEXTS ->
           count -> sortedSet(from, count, type == RdbType.SORTED_SET);
@@ -118,7 +120,11 @@ final class RdbCollections {
       case RdbType.SET_LISTPACK ->
           new SetValue(different(PackedReader.listpack(from.readString())));
       case RdbType.HASH_ZIPMAP -> hash(PackedReader.zipmap(from.readString()));
-      case RdbType.HASH_EXPIRING_LISTPACK -> hashWithExpiriesInListpack(from);
+      case RdbType.HASH_EXPIRING_LISTPACK -> {
+        from.readLittleEndian(Long.BYTES);
+        yield hashWithExpiriesInListpack(from);
+      }
+      case RdbType.HASH_EXPIRING_LISTPACK_RC -> hashWithExpiriesInListpack(from);
       case RdbType.HASH_ZIPLIST -> hash(PackedReader.ziplist(from.readString()));
       case RdbType.HASH_LISTPACK -> hash(PackedReader.listpack(from.readString()));
       case RdbType.SORTED_SET_ZIPLIST -> sortedSet(PackedReader.ziplist(from.readString()));
@@ -267,7 +273,6 @@ final class RdbCollections {
   }
 
   private static HashValue hashWithExpiriesInListpack(RdbReader from) {
-    from.readLittleEndian(Long.BYTES);
     List<byte[]> parts = PackedReader.listpack(from.readString());
     if (parts.size() % 3 != 0) {
       throw BadPayloadException.dataFormat();

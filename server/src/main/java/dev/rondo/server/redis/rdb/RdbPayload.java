@@ -170,10 +170,10 @@ public final class RdbPayload {
    */
   public RestoredValue restore(byte[] payload) {
     RdbReader reader = checked(payload);
-    int type = reader.readByte();
-    if (!RdbType.isValue(type)) {
+    if (!RdbType.isValue(payload[0])) {
       throw BadPayloadException.dataFormat();
     }
+    int type = RdbType.of(reader.readByte(), versionOf(payload));
     return switch (type) {
       case RdbType.STRING -> new StringValue(reader.readString());
       case RdbType.STREAM_1,
@@ -204,7 +204,7 @@ public final class RdbPayload {
    */
   public void restoreInParts(byte[] payload, Consumer<RestoredValue> parts) {
     RdbReader reader = checked(payload);
-    int type = reader.readByte();
+    int type = RdbType.of(reader.readByte(), versionOf(payload));
     switch (type) {
       case RdbType.STREAM_1,
           RdbType.STREAM_2,

@@ -45,6 +45,14 @@ final class RdbType {
   /** A hash with fields that expire, as Valkey 9 writes it. */
   static final int HASH_OF_VALKEY = 22;
 
+  /** Added to a byte that Redis and Valkey use for different types, for that of Redis. */
+  private static final int OF_REDIS = 256;
+
+  /** A hash with fields that expire, as the release candidates of Redis 7.4 wrote it; a small one. */
+  static final int HASH_EXPIRING_RC = OF_REDIS + 22;
+
+  static final int HASH_EXPIRING_LISTPACK_RC = OF_REDIS + 23;
+
   /** A hash with fields that expire, as Redis 7.4 writes it; and a small one. */
   static final int HASH_EXPIRING = 24;
 
@@ -67,6 +75,13 @@ final class RdbType {
   private static final int LAST = 36;
 
   private RdbType() {}
+
+  /** The type that a byte stands for in an RDB version. */
+  static int of(int typeByte, int version) {
+    int ofRedis = OF_REDIS + typeByte;
+    boolean isShared = ofRedis == HASH_EXPIRING_RC || ofRedis == HASH_EXPIRING_LISTPACK_RC;
+    return isShared && version != RdbPayload.VALKEY_9_VERSION ? ofRedis : typeByte;
+  }
 
   /**
    * Whether {@code type} is the type of a value, rather than an opcode of the file or nothing at

@@ -601,6 +601,7 @@ do
 end
 
 world.redis = protect(redis)
+world.server = world.redis -- its name in Valkey
 
 -- The libraries in Java.
 
@@ -762,8 +763,10 @@ local running_redis = copy(redis)
 for _, name in ipairs({'replicate_commands', 'breakpoint', 'debug'}) do running_redis[name] = nil end
 
 local loading = setmetatable({redis = protect(loading_redis)}, {__index = missing})
+loading.server = loading.redis
 local running = copy(world)
 running.redis = protect(running_redis)
+running.server = running.redis
 setmetatable(running, {__index = missing})
 
 local behind_F = running

@@ -56,7 +56,10 @@ class SentinelClientTest {
       quoteCharacter = '"',
       value = {
         "SENTINEL GET-MASTER-ADDR-BY-NAME m; *2 10.0.0.2 6379",
+        "SENTINEL GET-PRIMARY-ADDR-BY-NAME m; *2 10.0.0.2 6379",
         "sentinel get-master-addr-by-name other; *-1",
+        "sentinel primary other; -ERR No such master with that name",
+        "sentinel primaries m; -ERR wrong number of arguments for 'sentinel|primaries' command",
         "sentinel master other; -ERR No such master with that name",
         "sentinel master; -ERR wrong number of arguments for 'sentinel|master' command",
         "sentinel; -ERR wrong number of arguments for 'sentinel' command",

@@ -1,5 +1,6 @@
 package dev.rondo.server.redis.rdb;
 
+import java.nio.file.StandardOpenOption;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -228,5 +229,48 @@ class DumpFileTest {
     assertThat(Files.readString(file, ISO_8859_1)).startsWith(header);
     RestoredValue loaded = new RdbPayload().restore(read(file, new ArrayList<>()).getFirst());
     assertThat(((HashValue) loaded).hasExpiries()).isEqualTo(keepsTtl);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void skipsTheEndMarkerOfADisklessTransfer(boolean hasChecksum) throws IOException {
+    Path file = write("REDIS0011" + STRING);
+    if (!hasChecksum) {
+      Files.writeString(file, "REDIS0011" + STRING + "\377" + "\0".repeat(8), ISO_8859_1);
+    }
+    long checksum = DumpFile.open(file).checksum();
+    Files.writeString(file, "0123456789abcdef0123".repeat(2), StandardOpenOption.APPEND);
+    List<String> keys = new ArrayList<>();
+    read(file, keys);
+    assertThat(keys).containsExactly("3/k " + 0x7000000000000001L);
+    assertThat(DumpFile.open(file).checksum()).isEqualTo(checksum);
+  }
+
+  /** The field a ends at 5, and b never: as a table, and as a listpack. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "\26\1h\2\5\1a\1x\0\1b\1y",
+        "\27\1h\27\27\0\0\0\6\0\201a\2\201x\2\5\1\201b\2\201y\2\0\1\377"
+      })
+  void readsExpiringFieldsOfTheReleaseCandidatesOfRedis74(String hash) throws IOException {
+    List<byte[]> payloads = read(write("REDIS0012" + hash), new ArrayList<>());
+    HashValue value = (HashValue) new RdbPayload().restore(payloads.getFirst());
+    assertThat(value.fields().stream().map(HashValue.Field::expireAtMillis))
+        .containsExactly(5L, Entry.NO_EXPIRY);
+  }
+
+  @Test
+  void callsNoUnsupportedFileDamaged() throws IOException {
+    Map.of(
+            "VALKEY080\27\1k\1v", "RDB type 23 is not supported",
+            "REDIS0012\310\377\377", "RDB type 200 is not supported",
+            "REDIS0012\0\1k\307", "it has a record in a format that is not supported")
+        .forEach((content, error) ->
+            assertThatThrownBy(() -> DumpFile.open(write(content)))
+                .hasMessageEndingWith("cannot be read: " + error));
+    Path longer = Files.writeString(write("REDIS0011" + STRING), "more", StandardOpenOption.APPEND);
+    assertThatThrownBy(() -> DumpFile.open(longer))
+        .hasMessageEndingWith("cannot be read: 4 bytes of something else follow the dump");
   }
 }
