@@ -44,4 +44,7 @@ public interface Completion<T extends @Nullable Object> {
   default boolean isAbandoned() {
     return false;
   }
+
+  /** The operation enters a stage. This is only for the slow log, and may be ignored. */
+  default void enters(Stage stage) {}
 }

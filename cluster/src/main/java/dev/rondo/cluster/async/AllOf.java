@@ -3,6 +3,7 @@ package dev.rondo.cluster.async;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
+import dev.rondo.storage.Stage;
 import java.util.Collection;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,11 @@ public final class AllOf<T extends @Nullable Object> implements Completion<Done>
   @Override
   public void success(Done part) {
     ended(null);
+  }
+
+  @Override
+  public void enters(Stage stage) {
+    done.enters(stage);
   }
 
   @Override

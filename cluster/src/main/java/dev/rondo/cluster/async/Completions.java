@@ -2,6 +2,7 @@ package dev.rondo.cluster.async;
 
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
+import dev.rondo.storage.Stage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,11 @@ public final class Completions {
       @Override
       public void success(A value) {
         next.accept(value);
+      }
+
+      @Override
+      public void enters(Stage stage) {
+        done.enters(stage);
       }
 
       @Override
@@ -111,5 +117,16 @@ public final class Completions {
           }
           done.success(result);
         });
+  }
+
+  /** A completion that passes on everything except the stages, which {@code entered} receives. */
+  public static <A extends @Nullable Object> Completion<A> staged(
+      Consumer<Stage> entered, Completion<A> done) {
+    return new DelegatingCompletion<A>(done) {
+      @Override
+      public void enters(Stage stage) {
+        entered.accept(stage);
+      }
+    };
   }
 }

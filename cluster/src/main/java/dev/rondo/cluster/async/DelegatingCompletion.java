@@ -1,6 +1,7 @@
 package dev.rondo.cluster.async;
 
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Stage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,11 @@ public abstract class DelegatingCompletion<T extends @Nullable Object> implement
   @Override
   public void success(T value) {
     delegate.success(value);
+  }
+
+  @Override
+  public void enters(Stage stage) {
+    delegate.enters(stage);
   }
 
   @Override

@@ -16,6 +16,9 @@ public enum Feature {
    */
   DERIVED_DIRECT_PORT(13),
 
+  /** A slow answer to a forwarded command says where its time went. */
+  TIMED_ANSWERS(13),
+
   /** Nodes follow a peer into a cluster without precedence, so an operator may choose either. */
   MERGE_BY_COMMAND(13),
 

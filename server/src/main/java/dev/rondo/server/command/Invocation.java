@@ -24,7 +24,9 @@ import dev.rondo.server.command.waiting.AttemptResult;
 import dev.rondo.server.config.consistency.ConsistencyChoice;
 import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.server.session.Session;
+import dev.rondo.server.session.Timeline;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Stage;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.util.BitSet;
@@ -50,6 +52,7 @@ public final class Invocation {
   private final Consistency consistency;
   private final ReplyTarget target;
   private final long startedNanos;
+  private final @Nullable Timeline timeline;
   private final @Nullable RetryGuard retryGuard;
 
   /** This call's position among its client's writes; null for a read, and inside EXEC. */
@@ -72,6 +75,10 @@ public final class Invocation {
     this.consistency = consistency;
     this.target = target;
     this.startedNanos = session.stopwatch().start(context.reports().nanoClock());
+    this.timeline = command.timeline();
+    if (timeline != null) {
+      timeline.enter(Stage.EXECUTION, startedNanos);
+    }
     this.retryGuard = session.retryGuard();
     this.turn = mayWait() && spec().takesTurn() ? session.nextTurn() : null;
   }
@@ -104,6 +111,16 @@ public final class Invocation {
   /** The size thresholds from which this call works in steps. */
   public LargeValues largeValues() {
     return keyspace.largeValues(consistency);
+  }
+
+  /** Whether this call is a client's request, and not a command of its transaction or script. */
+  public boolean isRequest() {
+    return timeline != null;
+  }
+
+  /** The rest of this call is a wait that the client has asked for, and that is not slow. */
+  public void waitsOnPurpose() {
+    command.waitsOnPurpose();
   }
 
   /** Whether the reply may be deferred. False inside EXEC, which needs all replies when it ends. */
@@ -212,7 +229,8 @@ public final class Invocation {
    */
   public void dispatchAs(Command other, ConsistencyChoice asked) {
     endTurn();
-    if (context.dispatch(session, other, asked, target) == RequestOutcome.HELD_BACK) {
+    if (context.dispatch(session, other.timedBy(timeline), asked, target)
+        == RequestOutcome.HELD_BACK) {
       throw new CommandException("BUSY commands are held back by CLIENT PAUSE, try again later");
     }
   }
@@ -274,7 +292,11 @@ public final class Invocation {
   }
 
   private long elapsedNanos() {
-    return session.stopwatch().end(context.reports().nanoClock()) - startedNanos;
+    long endNanos = session.stopwatch().end(context.reports().nanoClock());
+    if (timeline != null) {
+      timeline.enter(Stage.QUEUE, endNanos);
+    }
+    return endNanos - startedNanos;
   }
 
   /** Reads a key with its contents and replies; the entry is null if the key is missing. */
@@ -495,6 +517,11 @@ public final class Invocation {
           }
 
           @Override
+          public void enters(Stage stage) {
+            command.enter(stage);
+          }
+
+          @Override
           public void failure(Throwable cause) {
             fail(cause);
           }
@@ -579,6 +606,11 @@ public final class Invocation {
     @Override
     public boolean isAbandoned() {
       return target.isAbandoned();
+    }
+
+    @Override
+    public void enters(Stage stage) {
+      command.enter(stage);
     }
 
     @Override

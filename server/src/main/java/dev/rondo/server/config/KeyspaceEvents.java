@@ -1,11 +1,11 @@
 package dev.rondo.server.config;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Redis's {@code notify-keyspace-events}: which events are published, as a text of one letter a

@@ -22,6 +22,7 @@ import dev.rondo.server.routing.peer.ForwardRetries;
 import dev.rondo.server.routing.peer.Peers;
 import dev.rondo.server.session.ClientConnection;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Stage;
 import dev.rondo.storage.WriteOutcome;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -145,6 +146,7 @@ final class Attempts implements ReplyTarget {
   }
 
   private void forward(NodeId to) {
+    call.enter(Stage.FORWARDING);
     runsOn(to);
     retries();
     if (!call.mayHaveRun && call.writes()) {
@@ -161,7 +163,7 @@ final class Attempts implements ReplyTarget {
                 // a script is alone in its lane, so no later command of the client can overtake it
                 call.session.connection().executeLater(() -> forward(to));
               } else {
-                call.answer(reply, this);
+                call.received(reply, this);
               }
             },
             this::failed);

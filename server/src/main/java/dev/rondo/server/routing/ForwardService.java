@@ -13,6 +13,7 @@ import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.network.transport.Handlers;
 import dev.rondo.cluster.network.transport.MalformedMessageException;
 import dev.rondo.cluster.request.forward.ForwardHandler;
+import dev.rondo.cluster.upgrade.Feature;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RequestLimits;
@@ -46,17 +47,21 @@ import dev.rondo.server.routing.peer.Peers;
 import dev.rondo.server.routing.peer.RequestChecks;
 import dev.rondo.server.routing.peer.RequestHandlers;
 import dev.rondo.server.routing.peer.RoutingSettings;
+import dev.rondo.server.routing.peer.TimedAnswers;
 import dev.rondo.server.routing.scan.KeyspaceService;
 import dev.rondo.server.routing.tracking.RemoteTracking;
 import dev.rondo.server.session.AbsentConnection;
 import dev.rondo.server.session.Session;
+import dev.rondo.server.session.Timeline;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Stage;
 import dev.rondo.storage.WriteOutcome;
 import dev.rondo.storage.key.Key;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -245,6 +250,9 @@ public final class ForwardService implements ForwardHandler {
       done.failure(ClusterException.unavailable("the node has passed the slot's lease on"));
       return;
     }
+    if (spec.hasKeys() && !spec.is(CommandFlag.FOR_DOCTOR)) {
+      var _ = own.timedBy(new Timeline(coordinating.reports().nanoClock()));
+    }
     Session session = session(at, command.caller());
     if (spec.is(CommandFlag.EVERYWHERE)) {
       session.fence(Fence.NONE); // the other nodes have run it, so this one must follow
@@ -358,7 +366,10 @@ public final class ForwardService implements ForwardHandler {
           return;
         }
         boolean hasOutcome = ForwardedErrors.isError(encoded);
-        byte[] answer = hasOutcome ? ForwardedErrors.encode(encoded, ofError) : encoded;
+        byte[] answer =
+            timed(
+                command.timeline(),
+                hasOutcome ? ForwardedErrors.encode(encoded, ofError) : encoded);
         if (command.replyNeedsCommit(caller.database(), replica.store())) {
           done.success(answer);
         } else {
@@ -380,6 +391,20 @@ public final class ForwardService implements ForwardHandler {
         }
       }
     };
+  }
+
+  /**
+   * Tells the client's node where the time went, if this node has taken half of a slow request's.
+   */
+  private byte[] timed(@Nullable Timeline timeline, byte[] answer) {
+    if (timeline == null) {
+      return answer;
+    }
+    timeline.enter(Stage.QUEUE);
+    boolean isSlow = coordinating.reports().observer().isSlow(2 * timeline.totalNanos());
+    return isSlow && state.has(Feature.TIMED_ANSWERS)
+        ? TimedAnswers.encode(timeline, answer)
+        : answer;
   }
 
   private byte[] encode(Reply reply, Session session) {
@@ -455,23 +480,31 @@ public final class ForwardService implements ForwardHandler {
       return;
     }
     Keyspace keyspace = coordinating.keyspace();
+    Timeline timeline = new Timeline(coordinating.reports().nanoClock());
+    timeline.enter(Stage.EXECUTION);
     transaction.run(
         coordinating,
         session,
         keyspace,
         caller.consistency(),
         maxReplyBytes,
-        Completions.of(
-            replies ->
-                done.success(
-                    replies.map(ForwardService::encode).orElseGet(ForwardReplyCodec::touched)),
-            cause -> {
-              if (isWorthRetrying(cause, caller)) {
-                done.failure(cause);
-              } else {
-                done.success(failed(cause));
-              }
-            }));
+        Completions.staged(
+            timeline::enter,
+            Completions.of(
+                replies ->
+                    done.success(
+                        timed(
+                            timeline,
+                            replies
+                                .map(ForwardService::encode)
+                                .orElseGet(ForwardReplyCodec::touched))),
+                cause -> {
+                  if (isWorthRetrying(cause, caller)) {
+                    done.failure(cause);
+                  } else {
+                    done.success(timed(timeline, failed(cause)));
+                  }
+                })));
   }
 
   private byte[] failed(Throwable cause) {

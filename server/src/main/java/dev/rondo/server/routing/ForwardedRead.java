@@ -15,6 +15,7 @@ import dev.rondo.server.command.replies.StreamTarget;
 import dev.rondo.server.routing.peer.ForwardCodec;
 import dev.rondo.server.routing.peer.Peers;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Stage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,7 @@ final class ForwardedRead implements Completion<byte[]> {
   }
 
   void start() {
+    call.enter(Stage.FORWARDING);
     peers.forwarder().forwardRead(first, ForwardCodec.encode(call.request()), this::isSlow, this);
   }
 
@@ -60,7 +62,7 @@ final class ForwardedRead implements Completion<byte[]> {
   @Override
   public void success(byte[] reply) {
     if (takeAnswer()) {
-      call.answer(reply, target);
+      call.received(reply, target);
     }
   }
 

@@ -20,9 +20,11 @@ import dev.rondo.server.command.transactions.QueuedTransaction.Queued;
 import dev.rondo.server.routing.peer.ForwardRequest;
 import dev.rondo.server.routing.peer.TransactionReply;
 import dev.rondo.server.session.TransactionState;
+import dev.rondo.storage.Stage;
 import dev.rondo.storage.WriteOutcome;
 import dev.rondo.storage.key.Key;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 
@@ -73,6 +75,11 @@ final class RoutedBatch extends RoutedCall {
   }
 
   @Override
+  void forEachRequest(Consumer<Command> action) {
+    members.forEach(member -> action.accept(member.command()));
+  }
+
+  @Override
   List<Key> keys() {
     return keys;
   }
@@ -109,15 +116,18 @@ final class RoutedBatch extends RoutedCall {
       refuse(new CommandException(ErrorReplies.execAbort(DataLimit.REFUSAL)), target);
       return;
     }
+    enter(Stage.EXECUTION);
     transaction.run(
         dispatcher,
         session,
         dispatcher.keyspace(),
         consistency,
         MAX_REPLY_BYTES,
-        Completions.of(
-            replies -> target.deliver(new Replies(replies.orElseThrow().split())),
-            cause -> refuse(cause, target)));
+        Completions.staged(
+            this::enter,
+            Completions.of(
+                replies -> target.deliver(new Replies(replies.orElseThrow().split())),
+                cause -> refuse(cause, target))));
   }
 
   @Override

@@ -15,9 +15,13 @@ import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.routing.peer.ForwardCodec;
 import dev.rondo.server.routing.peer.ForwardRequest;
 import dev.rondo.server.routing.peer.ForwardedErrors;
+import dev.rondo.server.routing.peer.TimedAnswers;
 import dev.rondo.server.session.Session;
+import dev.rondo.server.session.Timeline;
+import dev.rondo.storage.Stage;
 import dev.rondo.storage.key.Key;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -154,6 +158,29 @@ sealed class RoutedCall permits RoutedBatch, RoutedTransaction {
   final ForwardRequest byHash() {
     return new ForwardRequest.ByHash(
         ForwardCodec.encode(forwarded(each -> each.spec().withOwnName(each.arguments()))));
+  }
+
+  /** Runs an action for each request of the client that this call answers. */
+  void forEachRequest(Consumer<Command> action) {
+    action.accept(command);
+  }
+
+  final void enter(Stage stage) {
+    forEachRequest(request -> request.enter(stage));
+  }
+
+  /** Takes what another node has answered. */
+  final void received(byte[] bytes, ReplyTarget target) {
+    answer(TimedAnswers.decode(bytes, this::spentElsewhere), target);
+  }
+
+  private void spentElsewhere(Stage stage, long nanos) {
+    forEachRequest(request -> {
+      Timeline timeline = request.timeline();
+      if (timeline != null) {
+        timeline.move(stage, nanos);
+      }
+    });
   }
 
   void runHere(ReplyTarget target) {

@@ -24,6 +24,7 @@ import dev.rondo.server.session.TransactionState;
 import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
+import dev.rondo.storage.Stage;
 import dev.rondo.storage.WriteOutcome;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
@@ -124,6 +125,7 @@ final class RoutedTransaction extends RoutedCall {
 
   @Override
   void runHere(ReplyTarget target) {
+    enter(Stage.EXECUTION);
     if (onlyFlushes) {
       new FlushTransaction(this)
           .run(

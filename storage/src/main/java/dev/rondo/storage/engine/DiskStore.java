@@ -2,6 +2,7 @@ package dev.rondo.storage.engine;
 
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
+import dev.rondo.storage.Stage;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.background.BackgroundBudget;
 import dev.rondo.storage.background.BackgroundJob;
@@ -144,6 +145,7 @@ public final class DiskStore implements Store {
       return;
     }
     if (row == null || !completes(done, row)) {
+      done.enters(Stage.DISK);
       threads.execute(tasks.read(key, needsElements, done));
     }
   }

@@ -1,6 +1,7 @@
 package dev.rondo.storage.engine;
 
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Stage;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.commit.Backpressure;
 import dev.rondo.storage.commit.CommitQueue;
@@ -57,6 +58,7 @@ record StoreTasks(
 
   /** A change that may have to be delayed again when its turn comes. */
   <T extends @Nullable Object> StoreThreads.Task change(Completion<T> done, Work<T> work) {
+    done.enters(Stage.DISK);
     StoreThreads.Task task = of(done, work);
     return new StoreThreads.Task() {
       @Override

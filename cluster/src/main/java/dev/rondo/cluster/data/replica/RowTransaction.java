@@ -4,6 +4,7 @@ import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.data.keyspace.KeyEvent;
 import dev.rondo.cluster.data.keyspace.KeyEventListener;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Stage;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.StoreTransaction;
@@ -93,6 +94,11 @@ final class RowTransaction<T extends @Nullable Object>
       replica.eventQueue().publish();
     }
     done.success(result);
+  }
+
+  @Override
+  public void enters(Stage stage) {
+    done.enters(stage);
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.rondo.cluster.data.replica;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.data.keyspace.KeyLocks;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Stage;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
@@ -178,6 +179,11 @@ class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Completion
       replica.eventQueue().publish();
     }
     done.success(result);
+  }
+
+  @Override
+  public void enters(Stage stage) {
+    done.enters(stage);
   }
 
   @Override

@@ -24,6 +24,7 @@ import dev.rondo.cluster.network.transport.KeyedRow;
 import dev.rondo.cluster.request.read.MissingRows;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
+import dev.rondo.storage.Stage;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
@@ -299,6 +300,11 @@ public final class CoordinatedWrites {
       if (!applied.isWriteBack()) {
         end(turn);
       }
+    }
+
+    @Override
+    public void enters(Stage stage) {
+      done.enters(stage);
     }
 
     @Override

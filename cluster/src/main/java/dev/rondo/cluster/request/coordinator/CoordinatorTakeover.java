@@ -14,6 +14,7 @@ import dev.rondo.cluster.network.peer.SlotLeases.Lease;
 import dev.rondo.cluster.request.read.Reads;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
+import dev.rondo.storage.Stage;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.RowVersion;
@@ -76,6 +77,7 @@ public final class CoordinatorTakeover {
     } else if (lease == null) {
       withoutLease.run(request, write, done);
     } else if (request.isForAny(slot -> !leases.isUpToDate(slot))) {
+      done.enters(Stage.LEASE);
       readAndRun(request, write, done);
     } else {
       write.run();

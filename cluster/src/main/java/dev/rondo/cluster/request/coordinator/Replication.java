@@ -21,6 +21,7 @@ import dev.rondo.cluster.request.quorum.RequestSettings;
 import dev.rondo.cluster.request.quorum.Requirement;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
+import dev.rondo.storage.Stage;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.EntryDelta;
 import dev.rondo.storage.entry.EntryDeltaCodec;
@@ -256,6 +257,7 @@ public final class Replication {
     @Override
     public void seal() {
       outboxes[loop] = null;
+      groups.forEach(group -> group.enter(Stage.DISK));
     }
 
     @Override
@@ -263,7 +265,10 @@ public final class Replication {
       // a backlog must have a write before any replica confirms it, or the lag would omit it
       exported.forEach(export -> export.success(Done.DONE));
       List<ReplicaQueues.Shipment> shipments = new ArrayList<>(groups.size());
-      groups.forEach(group -> group.start(shipments));
+      for (WriteGroup group : groups) {
+        group.enter(Stage.REPLICAS);
+        group.start(shipments);
+      }
       queues.send(shipments);
     }
 

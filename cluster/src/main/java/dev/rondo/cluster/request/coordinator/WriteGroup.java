@@ -15,6 +15,7 @@ import dev.rondo.cluster.network.peer.Placement;
 import dev.rondo.cluster.network.peer.SlotLeases.Lease;
 import dev.rondo.cluster.network.transport.KeyedRow;
 import dev.rondo.cluster.request.quorum.Requirement;
+import dev.rondo.storage.Stage;
 import dev.rondo.storage.entry.EntryDeltaCodec;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,6 +113,11 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
     on(each -> each.started(live));
     int awaited = areAllLive && needsOnlyMajority() ? requirement.total() - 1 : live.size();
     shipments.add(new Shipment(this, live, awaited, Lists.all(writes, AppliedWrite::isHidden)));
+  }
+
+  /** Reports the stage of the writes; to be called before the start. */
+  void enter(Stage stage) {
+    writes.forEach(write -> write.done().enters(stage));
   }
 
   @SuppressWarnings("GuardedBy") // the targets never change

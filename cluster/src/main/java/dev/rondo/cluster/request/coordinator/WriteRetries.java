@@ -12,6 +12,7 @@ import dev.rondo.cluster.request.coordinator.WriteAdmission.Decision;
 import dev.rondo.cluster.request.coordinator.WriteAdmission.Request;
 import dev.rondo.cluster.request.quorum.WaitPolicy;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Stage;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -122,6 +123,7 @@ public final class WriteRetries {
       if (barrier == null) {
         admit();
       } else {
+        done.enters(Stage.QUEUE);
         barrier.pass(
             request.keys(),
             request.level(),
@@ -150,6 +152,7 @@ public final class WriteRetries {
         takeover.run(request, lease, () -> runInTurn(lease), this);
         return;
       }
+      done.enters(Stage.REPLICAS);
       regions.merge(
           request,
           Completions.then(
@@ -175,6 +178,7 @@ public final class WriteRetries {
     }
 
     private void awaitTurn(WriteOrder.Turn awaited, @Nullable Lease lease) {
+      done.enters(Stage.QUEUE);
       AtomicBoolean isDecided = new AtomicBoolean();
       awaited.whenDue(() -> {
         if (isDecided.compareAndSet(false, true)) {
@@ -200,8 +204,14 @@ public final class WriteRetries {
     }
 
     @Override
+    public void enters(Stage stage) {
+      done.enters(stage);
+    }
+
+    @Override
     public void failure(Throwable cause) {
       endAttempt();
+      done.enters(Stage.QUEUE);
       if (cause instanceof LeaseEndedException) {
         retryIn(WriteAdmission.HANDOVER_MILLIS, cause);
       } else if (cause instanceof WriteIntentException blocked) {
@@ -219,6 +229,7 @@ public final class WriteRetries {
     }
 
     private void retryIn(long millis, Throwable obstacle) {
+      done.enters(Stage.LEASE);
       if (timers.deadlineIn(millis) - request.deadlineNanos() < 0) {
         timers.later(millis, this::start);
       } else {

@@ -11,6 +11,7 @@ import dev.rondo.cluster.data.replication.UnconfirmedKeys;
 import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.network.peer.SlotLeases;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Stage;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
@@ -186,6 +187,7 @@ public final class LeaseholderReads {
       }
       firstIntent =
           firstIntent == null && isOfTerm(stored) ? state.intentOf(stored.version()) : firstIntent;
+      done.enters(Stage.QUEUE);
       retries--; // the deadline bounds these retries
       intents.await(
           WriteIntentException.at(request.key(), stored.version(), state::decides),
@@ -235,9 +237,7 @@ public final class LeaseholderReads {
           readsAgain ? this::start : () -> awaitMajority(stored),
           () -> done.failure(ClusterException.unconfirmed()))) {
         case CONFIRMED -> succeed(stored);
-        case WAITS -> {
-          // continues when the write has ended
-        }
+        case WAITS -> done.enters(Stage.REPLICAS); // continues when the write has ended
         case DOUBTFUL -> writeBack();
       }
     }

@@ -21,6 +21,7 @@ import dev.rondo.cluster.request.quorum.RequestSettings;
 import dev.rondo.cluster.request.quorum.Requirement;
 import dev.rondo.cluster.request.quorum.WaitPolicy;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Stage;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.StoreTransaction.Held;
@@ -330,6 +331,7 @@ public final class Reads {
     }
 
     private void askReplicas() {
+      done.enters(Stage.REPLICAS);
       List<NodeId> all = state.replicas(request.slot());
       wasSwitching = state.isSwitching(request.slot());
       TermCheck.Scope scope = scope(all);

@@ -28,6 +28,7 @@ import dev.rondo.cluster.request.read.Reads;
 import dev.rondo.cluster.request.scratch.OpenTransaction;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
+import dev.rondo.storage.Stage;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import java.util.LinkedHashSet;
@@ -163,6 +164,7 @@ public final class Transactions implements OpenTransaction.Factory {
       turn.whenDue(() -> run(keyspace, keys, consistency, kind, work, done));
       return;
     }
+    done.enters(Stage.REPLICAS);
     boolean isSpread = !haveOneCoordinator(keys);
     if (turn != null && isSpread) {
       // cross-slot work is not ordered with later writes, so they need not wait for other nodes

@@ -3,17 +3,23 @@ package dev.rondo.server.admin.commands;
 import static dev.rondo.server.command.table.CommandFlag.ADMIN;
 import static dev.rondo.server.command.table.CommandFlag.LOADING;
 import static dev.rondo.server.command.table.CommandFlag.STALE;
+import static dev.rondo.server.command.table.CommandGroup.RONDO;
 import static dev.rondo.server.command.table.CommandGroup.SERVER;
 
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.admin.metrics.SlowLog;
+import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.replies.Aggregates;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.HelpReply;
 import dev.rondo.server.redis.syntax.Numbers;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
 
 /** Declares SLOWLOG. */
 public final class SlowlogCommands {
@@ -30,7 +36,9 @@ public final class SlowlogCommands {
           "LEN",
           "    Count the entries.",
           "RESET",
-          "    Drop all entries.");
+          "    Drop all entries.",
+          "STAGES [<count>]",
+          "    Show where the time of the newest entries went, in microseconds.");
 
   private final SlowLog log;
 
@@ -44,7 +52,7 @@ public final class SlowlogCommands {
         CommandSpec.container(
                 "slowlog",
                 SERVER,
-                of("get", -2, this::get)
+                of("get", -2, call -> show(call, SlowlogCommands::write))
                     .tips("request_policy:all_nodes", "nondeterministic_output")
                     .complexity("O(N) with N entries shown")
                     .summary("Shows the newest entries."),
@@ -61,7 +69,16 @@ public final class SlowlogCommands {
                 of("reset", 2, this::reset)
                     .tips("request_policy:all_nodes", "response_policy:all_succeeded")
                     .complexity("O(N) with N entries")
-                    .summary("Drops all entries."))
+                    .summary("Drops all entries."),
+                CommandSpec.named(
+                        "slowlog|stages",
+                        -2,
+                        RONDO,
+                        call -> show(call, SlowlogCommands::writeStages))
+                    .flags(ADMIN, LOADING, STALE)
+                    .tips("request_policy:all_nodes", "nondeterministic_output")
+                    .complexity("O(N) with N entries shown")
+                    .summary("Shows where the time of the newest entries went."))
             .since("2.2.12")
             .complexity("Depends on the subcommand")
             .summary("Shows which commands took long."));
@@ -73,7 +90,7 @@ public final class SlowlogCommands {
         .since("2.2.12");
   }
 
-  private void get(Invocation call) {
+  private void show(Invocation call, BiConsumer<SlowLog.Entry, ReplyWriter> writer) {
     if (call.argumentCount() > 3) {
       throw CommandException.subcommandSyntax("slowlog", call.argument(1));
     }
@@ -81,7 +98,7 @@ public final class SlowlogCommands {
     List<SlowLog.Entry> entries = log.latest(count);
     call.reply(out -> {
       out.array(entries.size());
-      entries.forEach(entry -> write(entry, out));
+      entries.forEach(entry -> writer.accept(entry, out));
     });
   }
 
@@ -98,6 +115,15 @@ public final class SlowlogCommands {
     entry.arguments().forEach(out::bulk);
     out.bulk(entry.clientAddress());
     out.bulk(entry.clientName());
+  }
+
+  private static void writeStages(SlowLog.Entry entry, ReplyWriter out) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("id", entry.id());
+    fields.put("command", Bytes.text(entry.arguments().getFirst()));
+    fields.put("duration", entry.durationMicros());
+    fields.putAll(entry.stageMicros());
+    Aggregates.fields(fields, out);
   }
 
   private void length(Invocation call) {

@@ -212,7 +212,8 @@ public final class ConsoleApi {
                             slow.command(),
                             slow.keys().stream().filter(isVisible).toList(),
                             showsWho ? slow.client() : "",
-                            showsWho ? slow.clientName() : ""))
+                            showsWho ? slow.clientName() : "",
+                            slow.stages()))
                     .toList()));
   }
 

@@ -2,6 +2,7 @@ package dev.rondo.server.admin.doctor;
 
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node's answers about its keys and clients. They contain no values. Keys are {@link KeyText}.
@@ -31,6 +32,7 @@ public final class Activity {
    *
    * @param timeMillis since 1970
    * @param keys its first keys; other arguments may be values
+   * @param stages the microseconds in each; null from a node of the previous release
    */
   public record SlowCommand(
       long timeMillis,
@@ -38,7 +40,8 @@ public final class Activity {
       String command,
       List<String> keys,
       String client,
-      String clientName) {}
+      String clientName,
+      @Nullable Map<String, Long> stages) {}
 
   /** The answer to {@link Topic#SLOW}, the newest first. */
   public record SlowCommands(List<SlowCommand> commands) {}

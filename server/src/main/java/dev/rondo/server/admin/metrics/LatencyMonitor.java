@@ -89,10 +89,15 @@ public final class LatencyMonitor {
    *     #MAX_EVENTS} of them
    */
   public void observe(String event, long millis) {
-    long threshold = thresholdMillis;
-    if (threshold > 0 && millis >= threshold) {
+    if (records(millis)) {
       add(event, new Sample(clock.millis() / 1000, millis));
     }
+  }
+
+  /** Whether an event of this duration is recorded. */
+  public boolean records(long millis) {
+    long threshold = thresholdMillis;
+    return threshold > 0 && millis >= threshold;
   }
 
   private synchronized void add(String event, Sample sample) {

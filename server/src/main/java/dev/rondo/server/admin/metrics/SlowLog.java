@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The commands that took long, the newest first. Bounded in entries, in arguments of an entry and
@@ -26,6 +27,7 @@ public final class SlowLog {
    * @param id counts up from 0 as long as the process lives
    * @param timeSeconds when it was logged, seconds since 1970
    * @param durationMicros how long it took
+   * @param stageMicros where that time went, by the name of the stage
    * @param arguments what was called, cut to the bounds; the arrays must not be changed
    * @param clientAddress the peer, {@code host:port}
    * @param clientName the name the client gave itself, or empty
@@ -34,6 +36,7 @@ public final class SlowLog {
       long id,
       long timeSeconds,
       long durationMicros,
+      Map<String, Long> stageMicros,
       List<byte[]> arguments,
       String clientAddress,
       String clientName) {}
@@ -43,6 +46,11 @@ public final class SlowLog {
 
   private volatile long thresholdMicros;
   private volatile int maxEntries;
+
+  private record Sample(long timeSeconds, long nanos) {}
+
+  /** The last request that {@link #samplesQueued} has accepted. */
+  private volatile Sample queued = new Sample(-1, 0);
 
   @GuardedBy("this")
   private long nextId;
@@ -72,16 +80,37 @@ public final class SlowLog {
     return threshold >= 0 && maxEntries > 0 && elapsedNanos / 1000 >= threshold;
   }
 
+  /**
+   * Whether to log a request that was slow only because it was queued. One slow command delays
+   * many, which must not push it out of the log. So that is the first of each second, and then each
+   * that has waited twice as long as the last.
+   */
+  public boolean samplesQueued(long timeSeconds, long nanos) {
+    Sample last = queued;
+    boolean isNews = timeSeconds != last.timeSeconds() || nanos >= 2 * last.nanos();
+    if (isNews) {
+      queued = new Sample(timeSeconds, nanos);
+    }
+    return isNews;
+  }
+
   /** Logs a command; the arguments are copied as far as they are kept. */
   public synchronized void add(
       long timeSeconds,
       long durationMicros,
+      Map<String, Long> stageMicros,
       byte[][] arguments,
       String clientAddress,
       String clientName) {
     entries.addFirst(
         new Entry(
-            nextId++, timeSeconds, durationMicros, cut(arguments), clientAddress, clientName));
+            nextId++,
+            timeSeconds,
+            durationMicros,
+            stageMicros,
+            cut(arguments),
+            clientAddress,
+            clientName));
     while (entries.size() > maxEntries) {
       entries.removeLast();
     }

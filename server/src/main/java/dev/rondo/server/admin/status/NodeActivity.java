@@ -96,7 +96,8 @@ public final class NodeActivity {
         spec == null ? "" : spec.name(),
         spec == null ? List.of() : keysOf(spec, arguments),
         entry.clientAddress(),
-        name(entry.clientName()));
+        name(entry.clientName()),
+        entry.stageMicros());
   }
 
   /**

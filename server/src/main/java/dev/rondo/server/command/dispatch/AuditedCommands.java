@@ -45,6 +45,7 @@ final class AuditedCommands {
           "role",
           "slowlog|get",
           "slowlog|len",
+          "slowlog|stages",
           "undoflush|list");
 
   private static final Set<String> OUTSIDE_ADMIN =

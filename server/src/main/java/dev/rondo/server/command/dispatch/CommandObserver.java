@@ -1,7 +1,10 @@
 package dev.rondo.server.command.dispatch;
 
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.server.session.Session;
+import dev.rondo.server.session.Timeline;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +34,20 @@ public interface CommandObserver {
    * @param error the error it answered, code first; null on success
    */
   void completed(Invocation call, long elapsedNanos, @Nullable String error);
+
+  /**
+   * Called on a client's node when the reply to a request is ready, wherever the request has run.
+   *
+   * @return whether it was logged as slow
+   */
+  default boolean answered(Command command, Session session, Timeline timeline) {
+    return false;
+  }
+
+  /** Whether a request of this duration is slow. */
+  default boolean isSlow(long nanos) {
+    return false;
+  }
 
   /** Called for an error inside a reply that is being written; the text starts with the code. */
   void errorReplied(String error);

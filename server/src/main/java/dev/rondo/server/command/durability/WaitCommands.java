@@ -50,6 +50,7 @@ public final class WaitCommands {
   }
 
   private void waitForReplicas(Invocation call) {
+    call.waitsOnPurpose();
     long replicas = Numbers.parseLong(call.argument(1));
     long timeoutMillis = WaitTimeout.wholeMillis(call.argument(2));
     if (call.mayWait() && call.keyspace().replicas() > 1) {
@@ -80,6 +81,7 @@ public final class WaitCommands {
   }
 
   private void waitForLogs(Invocation call) {
+    call.waitsOnPurpose();
     long local =
         Numbers.within(
             0,

@@ -1,5 +1,7 @@
 package dev.rondo.server.command.table;
 
+import dev.rondo.server.session.Timeline;
+import dev.rondo.storage.Stage;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Store;
 import java.util.Arrays;
@@ -33,6 +35,8 @@ public final class Command {
   private @Nullable Key firstKey;
   private @Nullable List<Key> keys;
 
+  private @Nullable Timeline timeline;
+
   /**
    * @param spec null if there is no such command
    */
@@ -59,6 +63,33 @@ public final class Command {
   /** Whether the client has restricted the command to one node with THISNODE. */
   public boolean isForThisNode() {
     return isForThisNode;
+  }
+
+  /** The timeline of the request that this command is; null inside EXEC and scripts. */
+  public @Nullable Timeline timeline() {
+    return timeline;
+  }
+
+  /** Sets the {@link #timeline}, on the thread that then starts the command. */
+  public Command timedBy(@Nullable Timeline request) {
+    timeline = request;
+    return this;
+  }
+
+  /** Tells the {@link #timeline}, if there is one, that the command enters a stage. */
+  public void enter(Stage stage) {
+    Timeline request = timeline;
+    if (request != null) {
+      request.enter(stage);
+    }
+  }
+
+  /** See {@link Timeline#suspend}. */
+  public void waitsOnPurpose() {
+    Timeline request = timeline;
+    if (request != null) {
+      request.suspend();
+    }
   }
 
   /** Whether the table has such a command. */

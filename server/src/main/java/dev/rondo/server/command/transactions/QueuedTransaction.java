@@ -24,6 +24,7 @@ import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Stage;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.WriteOutcome;
 import dev.rondo.storage.key.Key;
@@ -484,6 +485,11 @@ public final class QueuedTransaction {
       } else {
         amendments.apply(replies.orElseThrow(), amended -> done.success(Optional.of(amended)));
       }
+    }
+
+    @Override
+    public void enters(Stage stage) {
+      done.enters(stage);
     }
 
     @Override

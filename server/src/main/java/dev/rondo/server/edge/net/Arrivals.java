@@ -4,13 +4,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Supplier;
 
-/**
- * When the undecoded bytes of a client have arrived, while {@link RequestWaits} are limited. Used
- * only on the connection's event loop.
- */
+/** When the undecoded bytes of a client have arrived. Used only on the connection's event loop. */
 final class Arrivals {
-  /** The arrival time of requests whose wait is not limited. */
-  static final long UNKNOWN = Long.MIN_VALUE;
+  /** Stands for no time. */
+  private static final long UNKNOWN = Long.MIN_VALUE;
 
   /**
    * Beyond this number of pieces the last one grows, so its bytes count as younger than they are.
@@ -33,13 +30,11 @@ final class Arrivals {
   /** Records that bytes have arrived. */
   void add(int bytes) {
     receivedBytes += bytes;
-    if (waits.get().areLimited()) {
-      long nanos = arrivalNanos();
-      if (pieces.size() == MAX_PIECES) {
-        pieces.removeLast();
-      }
-      pieces.add(new Piece(receivedBytes, nanos));
+    long nanos = arrivalNanos();
+    if (pieces.size() == MAX_PIECES) {
+      pieces.removeLast();
     }
+    pieces.add(new Piece(receivedBytes, nanos));
   }
 
   /**
@@ -57,7 +52,7 @@ final class Arrivals {
     while (!pieces.isEmpty() && pieces.element().end() < receivedBytes - undecodedBytes) {
       pieces.remove();
     }
-    return pieces.isEmpty() ? UNKNOWN : pieces.element().nanos();
+    return pieces.isEmpty() ? waits.get().nowNanos() : pieces.element().nanos();
   }
 
   /**
@@ -69,9 +64,12 @@ final class Arrivals {
     }
   }
 
+  /** When a request began to wait for this node, and not for its client or a pause. */
+  long waitsSince(long arrivalNanos) {
+    return excusedNanos != UNKNOWN && excusedNanos - arrivalNanos > 0 ? excusedNanos : arrivalNanos;
+  }
+
   boolean isOverdue(long arrivalNanos) {
-    return arrivalNanos != UNKNOWN
-        && waits.get().isOverdue(arrivalNanos)
-        && (excusedNanos == UNKNOWN || waits.get().isOverdue(excusedNanos));
+    return waits.get().isOverdue(waitsSince(arrivalNanos));
   }
 }

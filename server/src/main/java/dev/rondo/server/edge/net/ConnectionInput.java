@@ -13,6 +13,8 @@ import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.config.consistency.ConsistencyChoice;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Session.ReplyMode;
+import dev.rondo.server.session.Timeline;
+import dev.rondo.storage.Stage;
 import dev.rondo.storage.key.Key;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -279,7 +281,9 @@ final class ConnectionInput implements RequestSink {
   }
 
   private void start(PendingReply reply) {
-    Command command = reply.command;
+    Timeline timeline = new Timeline(context.dispatcher().reports().nanoClock());
+    timeline.enter(Stage.QUEUE, arrivals.waitsSince(reply.arrivedNanos));
+    Command command = reply.command.timedBy(timeline);
     ReplyMode replyMode = session.replyMode();
     session.nextReply();
     if (order.dispatch(command, nextCommand(), ConsistencyChoice.NONE, reply, replies.pending() > 0)
@@ -466,6 +470,7 @@ final class ConnectionInput implements RequestSink {
           next.accept(false);
           return;
         }
+        endTimeline(false); // the client decides how long the rest takes
         replies.givePart(Objects.requireNonNull(place), part, next);
         output.enterGate();
       });
@@ -475,6 +480,18 @@ final class ConnectionInput implements RequestSink {
     public void abort(Throwable cause) {
       LOG.warn("client {} is disconnected: its reply failed", connection.remoteAddress(), cause);
       connection.closeNow();
+    }
+
+    private void endTimeline(boolean awaitsCommit) {
+      Timeline timeline = command.timeline();
+      var _ = command.timedBy(null); // MULTI may have queued it
+      if (timeline != null && timeline.hasRun()) {
+        timeline.enter(Stage.QUEUE);
+        if (!context.dispatcher().reports().observer().answered(running, session, timeline)
+            && awaitsCommit) {
+          output.timeCommit(running, timeline);
+        }
+      }
     }
 
     private void write(Reply reply) {
@@ -498,8 +515,10 @@ final class ConnectionInput implements RequestSink {
         connection.closeNow();
         return;
       }
+      boolean needsCommit = command.replyNeedsCommit(session.database(), context.store());
+      endTimeline(needsCommit);
       output.followInvalidations(running);
-      output.enterGate(command.replyNeedsCommit(session.database(), context.store()));
+      output.enterGate(needsCommit);
       if (place != null) {
         resumeIfStopped();
       }

@@ -5,6 +5,8 @@ import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.session.Session;
+import dev.rondo.server.session.Timeline;
+import dev.rondo.storage.Stage;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -77,6 +79,11 @@ final class ConnectionOutput {
   /** Whether a reply that has not passed the gate, and is not held there, needs a commit. */
   private boolean showsUncommitted;
 
+  private record Timed(Command command, Timeline timeline) {}
+
+  /** The first request whose reply waits for the next commit, and that was not slow so far. */
+  private @Nullable Timed timed;
+
   private boolean atGate;
 
   private boolean gathers;
@@ -134,6 +141,31 @@ final class ConnectionOutput {
     }
   }
 
+  /** Lets the wait for the next commit count for a request, unless it counts for an earlier one. */
+  void timeCommit(Command command, Timeline timeline) {
+    if (timed == null) {
+      timed = new Timed(command, timeline);
+    }
+  }
+
+  private @Nullable Timed takeTimed() {
+    Timed taken = timed;
+    timed = null;
+    return taken;
+  }
+
+  private void committed(@Nullable Timed request) {
+    if (request != null) {
+      request.timeline().enter(Stage.QUEUE);
+      var _ =
+          context
+              .dispatcher()
+              .reports()
+              .observer()
+              .answered(request.command(), session, request.timeline());
+    }
+  }
+
   /** To be called after a reply is written. Makes a write's reply wait for unsent invalidations. */
   void followInvalidations(Command command) {
     CompletableFuture<Void> allSent = context.invalidations().allSent();
@@ -158,6 +190,9 @@ final class ConnectionOutput {
   private final class Answers implements CommitGate.Sender {
     @Override
     public void seal() {
+      if (timed != null) {
+        timed.timeline().enter(Stage.DISK);
+      }
       atGate = false;
     }
 
@@ -172,6 +207,7 @@ final class ConnectionOutput {
         return; // another sender has started a command of this client, which needs the next commit
       }
       showsUncommitted = false;
+      committed(takeTimed());
       if (mayGather()) {
         gather();
       } else if (!written.isEmpty() || !awaited.isDone() || !delayed.isEmpty()) {
@@ -190,9 +226,11 @@ final class ConnectionOutput {
       Delayed next = new Delayed(chunk, awaited);
       List<CompletableFuture<Void>> own = written;
       written = List.of();
+      Timed request = takeTimed();
       return new CommitGate.Held() {
         @Override
         public void leave() {
+          committed(request);
           delayed.add(next);
           sendDelayed();
           if (!delayed.isEmpty()) {

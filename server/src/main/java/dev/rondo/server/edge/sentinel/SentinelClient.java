@@ -121,7 +121,8 @@ public final class SentinelClient {
   private void sentinel(SentinelRequest request, ReplyWriter out) {
     switch (request.subcommand()) {
       case "get-master-addr-by-name", "get-primary-addr-by-name" -> address(request, out);
-      case "master", "primary" -> SentinelReplies.master(masterName(request), giveMaster(), others(), out);
+      case "master", "primary" ->
+          SentinelReplies.master(masterName(request), giveMaster(), others(), out);
       case "masters", "primaries" -> {
         request.requireSubcommandSize(2);
         Candidate master = giveMaster();

@@ -106,7 +106,11 @@ final class BlockingCall {
   }
 
   private void attemptFrom(int part, ReplyTarget outcome) {
-    dispatcher.route(parts.get(part), session, consistency, new PartOutcome(part, outcome));
+    dispatcher.route(
+        parts.get(part).timedBy(command.timeline()),
+        session,
+        consistency,
+        new PartOutcome(part, outcome));
   }
 
   /** Continues with the next part when one found nothing. */
@@ -132,6 +136,7 @@ final class BlockingCall {
     @Override
     public void deliverNothing(Reply reply) {
       if (part + 1 == parts.size()) {
+        command.waitsOnPurpose();
         outcome.deliverNothing(reply);
       } else {
         session.connection().executeLater(() -> attemptFrom(part + 1, outcome));

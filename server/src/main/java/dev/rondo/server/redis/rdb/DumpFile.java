@@ -1,6 +1,5 @@
 package dev.rondo.server.redis.rdb;
 
-import org.jspecify.annotations.Nullable;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.rondo.storage.entry.Entry;
@@ -17,6 +16,7 @@ import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** A dump file, as SAVE and BGSAVE of Redis and Valkey write it. Immutable, for any thread. */
 public final class DumpFile {
@@ -99,7 +99,9 @@ public final class DumpFile {
     return footerBytes == 0 ? 0 : bytesBefore(path, end, footerBytes).getLong();
   }
 
-  /** The failure of a file that does not end as a dump does. It may still begin with a whole one. */
+  /**
+   * The failure of a file that does not end as a dump does. It may still begin with a whole one.
+   */
   private IOException withWrongEnd(String damage) throws IOException {
     try (InputStream in = records()) {
       DumpInput input = new DumpInput(in, size, _ -> {});
@@ -180,7 +182,9 @@ public final class DumpFile {
       DumpInput input = new DumpInput(in, size, _ -> {});
       Map<Integer, Long> counted = new DumpRecords(input, version).count();
       if (HEADER_BYTES + input.position() + footerBytes != size) {
-        throw isIntact ? unreadable(UNKNOWN_RECORD) : damaged("its records end before the file does");
+        throw isIntact
+            ? unreadable(UNKNOWN_RECORD)
+            : damaged("its records end before the file does");
       }
       return counted;
     } catch (BadPayloadException _) {

@@ -48,7 +48,9 @@ final class RdbType {
   /** Added to a byte that Redis and Valkey use for different types, for that of Redis. */
   private static final int OF_REDIS = 256;
 
-  /** A hash with fields that expire, as the release candidates of Redis 7.4 wrote it; a small one. */
+  /**
+   * A hash with fields that expire, as the release candidates of Redis 7.4 wrote it; a small one.
+   */
   static final int HASH_EXPIRING_RC = OF_REDIS + 22;
 
   static final int HASH_EXPIRING_LISTPACK_RC = OF_REDIS + 23;

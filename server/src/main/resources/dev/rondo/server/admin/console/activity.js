@@ -60,6 +60,8 @@ export const slowPage = {
         ? table([
           ['Command', (row) => [command(row.command), row.keys.map((key) => [' ', h('span.key', shownKey(key))])], 'main'],
           ['Duration', (row) => micros(row.micros), 'number'],
+          ['Spent in', (row) => Object.entries(row.stages ?? {}).filter(([, spent]) => spent > row.micros / 10)
+            .sort((a, b) => b[1] - a[1]).map(([stage, spent]) => `${stage} ${micros(spent)}`).join(', ')],
           ['Time', (row) => date(row.timeMillis)],
           ['Node', (row) => nodeName(verdict, row.node)],
           ['Client', (row) => client(row.client, row.clientName)],

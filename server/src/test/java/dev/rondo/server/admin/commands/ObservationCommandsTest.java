@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.command.Bytes;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -81,7 +82,8 @@ final class ObservationCommandsTest {
   void slowlogShowsTheNewestFirst() {
     for (int i = 0; i < 11; i++) {
       byte[][] call = {Bytes.of("get"), Bytes.of("k" + i)};
-      node.slowLog.add(START_SECONDS + i, 100 + i, call, "127.0.0.1:5", i == 10 ? "me" : "");
+      node.slowLog.add(
+          START_SECONDS + i, 100 + i, Map.of(), call, "127.0.0.1:5", i == 10 ? "me" : "");
     }
     assertThat(node.run("SLOWLOG LEN")).isEqualTo(":11");
     assertThat(node.run("SLOWLOG GET 1"))

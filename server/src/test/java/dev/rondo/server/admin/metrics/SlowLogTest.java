@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.server.admin.metrics.SlowLog.Entry;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,7 +18,7 @@ class SlowLogTest {
   private void add(String... arguments) {
     byte[][] bytes =
         Arrays.stream(arguments).map(text -> text.getBytes(ISO_8859_1)).toArray(byte[][]::new);
-    log.add(1_700_000_000, 12, bytes, "127.0.0.1:5", "me");
+    log.add(1_700_000_000, 12, Map.of(), bytes, "127.0.0.1:5", "me");
   }
 
   private static List<String> texts(Entry entry) {
@@ -90,7 +91,7 @@ class SlowLogTest {
   @Test
   void copiesWhatItKeeps() {
     byte[][] arguments = {{'a'}};
-    log.add(1, 1, arguments, "", "");
+    log.add(1, 1, Map.of(), arguments, "", "");
     arguments[0][0] = 'b';
 
     assertThat(texts(log.latest(1).getFirst())).containsExactly("a");

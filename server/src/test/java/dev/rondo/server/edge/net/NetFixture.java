@@ -12,13 +12,13 @@ import dev.rondo.cluster.network.netty.CommitGate;
 import dev.rondo.cluster.network.netty.LoopBalancer;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.server.acl.Account;
+import dev.rondo.server.admin.status.CommandMetrics;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.consistency.ConsistencyCommands;
 import dev.rondo.server.command.dispatch.Audit;
 import dev.rondo.server.command.dispatch.CommandChecks;
-import dev.rondo.server.command.dispatch.CommandObserver;
 import dev.rondo.server.command.dispatch.CommandReports;
 import dev.rondo.server.command.dispatch.Dispatcher;
 import dev.rondo.server.command.replies.LongReply;
@@ -27,6 +27,7 @@ import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.command.table.KeySpec;
+import dev.rondo.server.config.Config;
 import dev.rondo.server.config.consistency.ConsistencyPolicy;
 import dev.rondo.server.session.ClientPause;
 import dev.rondo.server.session.Monitors;
@@ -96,6 +97,8 @@ final class NetFixture implements AutoCloseable {
   final Sessions sessions = new Sessions();
   final OpenRequests openRequests =
       new OpenRequests(List.<Executor>of(Runnable::run), () -> 0, () -> 0, () -> 0);
+  final CommandMetrics metrics =
+      CommandMetrics.of(Config.defaults(), InstantSource.fixed(Instant.EPOCH), () -> 0);
   long maxWaitMillis;
   long nowMillis;
 
@@ -167,10 +170,10 @@ final class NetFixture implements AutoCloseable {
                 .keyspace(),
             CommandChecks.withoutLimits(pause, clock),
             new CommandReports(
-                CommandObserver.NONE,
+                metrics,
                 monitors,
                 new Audit((_, event) -> audited.add(event.action()), (_, _) -> {}, (_, _) -> {}),
-                () -> 0),
+                () -> nowMillis * 1_000_000),
             () -> ConsistencyPolicy.of(Consistency.ONE));
     context =
         new NetworkContext(

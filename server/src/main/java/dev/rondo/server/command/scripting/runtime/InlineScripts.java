@@ -6,6 +6,7 @@ import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.server.redis.lua.Dialect;
 import dev.rondo.server.redis.lua.LuaState;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Stage;
 import dev.rondo.storage.key.Key;
 import java.util.Deque;
 import java.util.List;
@@ -154,6 +155,11 @@ public final class InlineScripts {
     @Override
     public void success(T result) {
       Objects.requireNonNull(last).done(() -> done.success(result));
+    }
+
+    @Override
+    public void enters(Stage stage) {
+      done.enters(stage);
     }
 
     @Override

@@ -11,6 +11,7 @@ import dev.rondo.cluster.request.scratch.ScratchView;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
+import dev.rondo.storage.Stage;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -180,7 +181,9 @@ final class ScriptRun<T extends @Nullable Object>
     Consistency levels = execution.consistency();
     OpenTransaction transaction = transaction();
     group = groupOf(isAlone ? List.of() : candidates());
+    done.enters(Stage.QUEUE);
     var _ = this.<Done>await(transaction::begin);
+    done.enters(Stage.EXECUTION);
     ScratchView view = transaction.newView();
     workNanos = scriptThreads.nanoTime();
     try {
@@ -214,6 +217,7 @@ final class ScriptRun<T extends @Nullable Object>
    * commit may wait for the lock of a script that waits for that turn.
    */
   private void commit(OpenTransaction transaction) {
+    done.enters(request.keyspace().isLocal() ? Stage.DISK : Stage.REPLICAS);
     Completion<OpenTransaction.Outcome> committed = unlessRepeated(() -> group.success(Done.DONE));
     if (group.followers().isEmpty()) {
       transaction.commit(committed);
