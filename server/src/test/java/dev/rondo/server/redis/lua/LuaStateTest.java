@@ -311,6 +311,14 @@ class LuaStateTest {
   }
 
   @Test
+  void serverIsValkeysNameForRedis() {
+    assertThat(value("return server.call('ok')")).isEqualTo(value("return redis.call('ok')"));
+    library("server.register_function('go', function() return server.call('get') end)");
+    assertThat(lua.callFunction("id", "go", List.of(), List.of(), host))
+        .isEqualTo(new LuaOutcome.Returned(LuaData.listOf(List.of(LuaData.of("get")))));
+  }
+
+  @Test
   void libraryMayOnlyRegisterWhileItIsLoaded() {
     library("local r = redis.register_function r('again', function() r('b', function() end) end)");
     assertThat(lua.callFunction("id", "again", List.of(), List.of(), host))

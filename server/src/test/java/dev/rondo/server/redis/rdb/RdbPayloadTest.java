@@ -279,7 +279,7 @@ class RdbPayloadTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {6, 7, 23, 28, 36})
+  @ValueSource(ints = {6, 7, 29, 28, 36})
   void otherTypesAreNamed(int type) {
     byte[] payload = framed(new byte[] {(byte) type, 0}, 10);
     assertThatThrownBy(() -> version10.restore(payload))
