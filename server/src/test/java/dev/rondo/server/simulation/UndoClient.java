@@ -39,7 +39,7 @@ record UndoClient(Simulation simulation, SimMember at) {
   }
 
   UndoScope latest(boolean isForced) {
-    return this.<List<RetainedFlush>>await(at.node().undo()::list).getFirst().scope(isForced);
+    return list().getFirst().scope(isForced);
   }
 
   void undo(UndoScope scope, int lastSlot) {
@@ -54,5 +54,9 @@ record UndoClient(Simulation simulation, SimMember at) {
 
   void undo() {
     undo(latest(false), Slots.COUNT - 1);
+  }
+
+  List<RetainedFlush> list() {
+    return await(at.node().undo()::list);
   }
 }

@@ -174,6 +174,27 @@ final class UndoSimulationTest {
         });
   }
 
+  /** Some cluster clients send FLUSHDB to each master at once. */
+  @Test
+  void concurrentFlushesAreUndoneAsOne() {
+    play(scene -> {
+      List<String> keys = IntStream.range(0, 30).mapToObj(i -> "k" + i).toList();
+      keys.forEach(key -> scene.run("SET " + key + " ada"));
+      scene.cluster.network.setQuality(
+          new LinkQuality(Duration.ofMillis(1), Duration.ofMillis(20), 0, 0));
+      List<Answer> answers = new ArrayList<>();
+      for (SimMember member : scene.cluster.members) {
+        member.connect(Witness.NONE, Level.Named.QUORUM).send(List.of("FLUSHDB"), answers::add);
+      }
+      scene.simulation.runUntil(
+          "the flushes", LIMIT, () -> answers.size() == scene.cluster.members.size());
+      assertThat(answers).map(Answer::text).containsOnly("OK");
+      assertThat(scene.client().list()).hasSize(1);
+      scene.undo();
+      keys.forEach(key -> assertThat(scene.run("GET " + key)).isEqualTo("ada"));
+    });
+  }
+
   @Test
   void aStaleCoordinatorRestoresNoLogoutAndNoOldValue() {
     play(scene -> {

@@ -205,6 +205,13 @@ final class StagedRows implements StoreTransaction.Rows {
   }
 
   @Override
+  public void noteOvertakenFlush(int database, long time) {
+    requireExclusive();
+    map = map.with(map.retention().overtaken(database, time));
+    mapChanged = true;
+  }
+
+  @Override
   public void forgetFlush(int database) {
     requireExclusive();
     if (map.flushedUpTo(database) != 0 || map.retention().has(database)) {

@@ -86,6 +86,28 @@ public record Retention(List<Flushed> flushed, List<Coverage> coverage) {
         flushed, coverage.stream().filter(each -> each.database() != database).toList());
   }
 
+  /**
+   * Returns the retention after a flush that a later one has overtaken, with no write between them.
+   * The rows belong to the earlier flush, as on the nodes that applied both in order.
+   */
+  public Retention overtaken(int database, long time) {
+    Flushed next =
+        flushed.stream()
+            .filter(each -> each.database() == database && each.time() >= time)
+            .findFirst()
+            .orElse(null);
+    return new Retention(
+        flushed.stream()
+            .map(each -> each.equals(next) ? new Flushed(time, database, each.id()) : each)
+            .toList(),
+        coverage.stream()
+            .map(each ->
+                each.database() == database
+                    ? new Coverage(database, Math.min(each.since(), time), each.epoch())
+                    : each)
+            .toList());
+  }
+
   public Retention with(Flushed rows) {
     return new Retention(and(flushed, rows), coverage);
   }

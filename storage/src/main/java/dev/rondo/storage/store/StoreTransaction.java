@@ -114,6 +114,9 @@ public interface StoreTransaction<T extends @Nullable Object> {
      */
     void flushAndRetain(int database, long upTo, long time, long epoch);
 
+    /** See {@link Retention#overtaken}; only in an exclusive transaction. */
+    void noteOvertakenFlush(int database, long time);
+
     /** Sets a database's {@link Store#flushedUpTo} back to 0; only in an exclusive transaction. */
     void forgetFlush(int database);
 

@@ -84,10 +84,12 @@ public final class Merges {
     Function<RowTransaction.Attempt, Done> work =
         attempt -> {
           times.forEach((database, time) -> {
-            if (time <= store.flushedUpTo(database)) {
+            if (time == store.flushedUpTo(database)) {
               return;
             }
-            if (mayEmpty.test(database)) {
+            if (time < store.flushedUpTo(database)) {
+              attempt.noteOvertakenFlush(database, time); // it still holds all writes back
+            } else if (mayEmpty.test(database)) {
               attempt.flush(database, time);
             } else {
               attempt.noteFlush(database, time);

@@ -185,6 +185,12 @@ final class RowTransaction<T extends @Nullable Object>
       rows.noteFlush(database, upTo);
     }
 
+    void noteOvertakenFlush(int database, long time) {
+      flushed = notifies;
+      replica.ages().resetAll();
+      rows.noteOvertakenFlush(database, time);
+    }
+
     void swap(int one, int other) {
       swapped = notifies;
       rows.swap(one, other);

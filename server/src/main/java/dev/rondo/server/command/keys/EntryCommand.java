@@ -70,18 +70,36 @@ public final class EntryCommand {
     fields.put("version", entry.version().toString());
     fields.put("bytes", isDeleted ? 0L : entry.elements().weightBytes());
     fields.put("created", isDeleted ? NONE : entry.createdMillis());
-    fields.put("changed", HybridInstant.of(entry.latestHybridTime()).millisWithLead());
+    fields.put(
+        "changed",
+        HybridInstant.of(Math.max(entry.latestHybridTime(), entry.version().lastChange()))
+            .millisWithLead());
     fields.put("expires", entry.hasExpiry() ? entry.expireAtMillis() : NONE);
     return fields;
   }
 
   private static String state(Entry entry, long nowMillis) {
     if (entry.isTombstone()) {
-      return "deleted";
+      return endOf(entry, nowMillis);
     }
     if (entry.isUnreadable()) {
       return "unreadable";
     }
     return entry.isExpired(nowMillis) ? "expired" : "live";
+  }
+
+  /**
+   * How the key of a tombstone has ended. A deletion is a write that keeps the TTL, and an expiry
+   * is no write. So once the TTL is over, a deletion looks like any other write that keeps it.
+   */
+  private static String endOf(Entry tombstone, long nowMillis) {
+    if (!tombstone.isExpired(nowMillis)) {
+      return "deleted";
+    }
+    if (tombstone.version().isRegional()) {
+      return tombstone.hasLapsed() ? "expired" : "deleted";
+    }
+    boolean lastSetTtl = tombstone.version().lastChange() == tombstone.expiryHybridTime();
+    return lastSetTtl ? "expired" : "deleted or expired";
   }
 }

@@ -8,9 +8,15 @@ import dev.rondo.server.command.CommandHarness.SettableClock;
 import dev.rondo.server.command.strings.StringCommands;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.storage.engine.DiskStore;
+import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.Elements;
+import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.version.RowVersion;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class EntryCommandTest {
 
@@ -38,5 +44,14 @@ class EntryCommandTest {
       clock.advanceMillis(1_001);
       assertThat(node.run("ENTRY", "k")).contains("$5\r\nstate\r\n$7\r\nexpired\r\n");
     }
+  }
+
+  /** The TTL was set at the hybrid time 100, and ends at 5000. */
+  @ParameterizedTest
+  @CsvSource({"100, 5001, expired", "200, 4000, deleted", "200, 5001, deleted or expired"})
+  void saysHowAKeyHasEnded(long lastWrite, long nowMillis, String state) {
+    RowVersion version = RowVersion.EMPTY.advance(1, lastWrite);
+    Entry tombstone = new Entry(DataType.STRING, version, 5000, 100, Elements.NONE);
+    assertThat(EntryCommand.fields(tombstone, nowMillis)).containsEntry("state", state);
   }
 }

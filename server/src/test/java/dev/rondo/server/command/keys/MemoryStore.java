@@ -254,6 +254,11 @@ final class MemoryStore implements Store, StoreTransaction.Rows {
   }
 
   @Override
+  public void noteOvertakenFlush(int database, long time) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
   public void forgetFlush(int database) {}
 
   @Override
