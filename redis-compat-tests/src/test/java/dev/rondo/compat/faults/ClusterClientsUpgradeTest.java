@@ -8,6 +8,7 @@ import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
 import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -65,7 +66,8 @@ class ClusterClientsUpgradeTest {
   }
 
   private static String nodesAt(int port) {
-    try (RawClient client = RawClient.connect(new InetSocketAddress("127.0.0.1", port))) {
+    try (RawClient client =
+        RawClient.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))) {
       return client.call("CLUSTER", "NODES").string();
     }
   }
