@@ -18,7 +18,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -115,16 +114,17 @@ final class QuorumScan {
    */
   @GuardedBy("this")
   private boolean findRuns(List<Run> runs) {
-    List<NodeId> longestFirst = new ArrayList<>(answers.keySet());
-    longestFirst.sort(Comparator.comparingLong(node -> -answerOf(node).end()));
+    List<Map.Entry<NodeId, ReplicaChunk>> longestFirst = new ArrayList<>(answers.entrySet());
+    longestFirst.sort(Comparator.comparingLong(answer -> -answer.getValue().end()));
     long start = cursor;
     while (start < ReplicaChunk.END) {
       int first = ScanChunk.slotOf(start);
       List<NodeId> replicas = scope.replicas(first);
       Quorum quorum = new Quorum(Requirement.of(level, replicas, scope));
       List<ReplicaChunk> witnesses = new ArrayList<>();
-      for (NodeId node : longestFirst) {
-        ReplicaChunk answer = answerOf(node);
+      for (Map.Entry<NodeId, ReplicaChunk> each : longestFirst) {
+        NodeId node = each.getKey();
+        ReplicaChunk answer = each.getValue();
         if (replicas.contains(node)
             && !answer.refused().get(first)
             && quorum.answered(node, scope)) {
@@ -142,11 +142,6 @@ final class QuorumScan {
       start = end;
     }
     return true;
-  }
-
-  @GuardedBy("this")
-  private ReplicaChunk answerOf(NodeId node) {
-    return Objects.requireNonNull(answers.get(node));
   }
 
   /** Where the replicas change, or the listing of a witness ends or stops counting. */
