@@ -523,7 +523,7 @@ final class ClusterMember implements OtherNodes {
 
   @Override
   public void handOver() {
-    new MemberStop(node, scheduler).handOver(subscribers::whenSent);
+    new MemberStop(node, scheduler).handOver(subscribers::beforeStop);
   }
 
   private ClusterReport report() {

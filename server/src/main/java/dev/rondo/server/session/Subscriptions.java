@@ -1,6 +1,5 @@
 package dev.rondo.server.session;
 
-import dev.rondo.cluster.Lists;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.redis.syntax.GlobPattern;
 import java.nio.charset.StandardCharsets;
@@ -8,7 +7,6 @@ import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -38,6 +36,25 @@ public final class Subscriptions {
       return new Subscribers(
           kind == SubscriptionKind.PATTERN ? GlobPattern.compile(bytes(name)) : null,
           ConcurrentHashMap.newKeySet());
+    }
+  }
+
+  /**
+   * What clients subscribe to.
+   *
+   * @param pattern null for a channel
+   */
+  public record Name(String text, @Nullable GlobPattern pattern) {
+    public boolean coversAny(Set<String> channels) {
+      return pattern == null
+          ? channels.contains(text)
+          : channels.stream().anyMatch(each -> pattern.matches(bytes(each)));
+    }
+
+    /** Whether it may cover a channel that begins with a prefix. */
+    public boolean mayCover(String prefix) {
+      String start = pattern == null ? text : text.split("[*?\\[\\\\]", 2)[0];
+      return start.startsWith(prefix) || (pattern != null && prefix.startsWith(start));
     }
   }
 
@@ -169,20 +186,14 @@ public final class Subscriptions {
   /**
    * Closes subscribers that have missed messages, and sends them no further ones.
    *
-   * @param channels those of the messages, also shard channels; empty for any
    * @return how many were closed
    */
-  public int close(List<String> channels, Predicate<Session> isAffected) {
-    Set<String> names = Set.copyOf(channels);
+  public int close(Predicate<Name> names, Predicate<Session> clients) {
     Set<Session> closed = new HashSet<>();
     for (Map<String, Subscribers> ofKind : byKind.values()) {
       ofKind.forEach((name, subscribers) -> {
-        GlobPattern pattern = subscribers.pattern();
-        if (names.isEmpty()
-            || (pattern == null
-                ? names.contains(name)
-                : Lists.any(channels, each -> pattern.matches(bytes(each))))) {
-          subscribers.sessions().stream().filter(isAffected).forEach(closed::add);
+        if (names.test(new Name(name, subscribers.pattern()))) {
+          subscribers.sessions().stream().filter(clients).forEach(closed::add);
         }
       });
     }

@@ -6,10 +6,14 @@ import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.linearizability.Model;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
+import dev.rondo.server.command.Bytes;
+import dev.rondo.server.keyspace.events.KeyNotification;
+import dev.rondo.storage.key.Key;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Pub/sub in a region is that of one server, and no subscriber misses a message unnoticed. */
@@ -124,6 +128,68 @@ final class MessageSimulationTest {
       assertThat(cluster.ask(cluster.member(0), "PUBLISH news later").text()).isEqualTo("1");
       assertThat(again.received()).containsExactly("later");
       assertThat(again.closings).isZero();
+    });
+  }
+
+  /** Member 0 sends messages and events for a second, and then ends or rests. */
+  private static List<Integer> closingsAfter(SimCluster cluster, String event, Runnable end) {
+    List<Subscriber> all =
+        Stream.of("SUBSCRIBE news", "SUBSCRIBE __keyevent@0__:" + event, "PSUBSCRIBE __key*__:*")
+            .map(subscription -> new Subscriber(cluster, cluster.member(1), subscription))
+            .toList();
+    SimMember sender = cluster.member(0);
+    KeyNotification notification =
+        new KeyNotification(new Key(0, Bytes.of("k")), event, false, true);
+    for (String line : SimClient.keys("PUBLISH news m", 10)) {
+      sender.machine.onLoop(
+          0, () -> sender.frontEnd().subscribers.eventBroadcast().send(notification));
+      assertThat(SimClient.await(cluster, sender, line).reply()).isEqualTo("1");
+      cluster.simulation.runFor(Duration.ofMillis(100));
+    }
+    end.run();
+    cluster.simulation.runFor(Duration.ofSeconds(30));
+    return all.stream().map(subscriber -> subscriber.closings).toList();
+  }
+
+  @Test
+  void aCrashClosesOnlyTheSubscribersWhoseEventsItMayHaveLost() {
+    onThreeNodes(cluster ->
+        assertThat(closingsAfter(cluster, "del", cluster.member(0)::crash))
+            .containsExactly(0, 1, 1));
+    onThreeNodes(cluster ->
+        assertThat(closingsAfter(cluster, "expired", cluster.member(0)::crash)).containsOnly(0));
+  }
+
+  @Test
+  void aCrashOfTheSenderDuringAnInterruptionClosesAllSubscribers() {
+    onThreeNodes(cluster -> {
+      Runnable loseMessages =
+          () -> {
+            cluster.member(1).pause();
+            assertThat(SimClient.await(cluster, cluster.member(0), "PUBLISH news lost").reply())
+                .isEqualTo("0");
+            cluster.member(0).crash();
+            cluster.member(1).resume();
+          };
+      assertThat(closingsAfter(cluster, "expired", loseMessages)).containsOnly(1);
+    });
+  }
+
+  @Test
+  void aStreamThatRestsOrStopsGracefullyClosesNobody() {
+    onThreeNodes(cluster -> assertThat(closingsAfter(cluster, "del", () -> {})).containsOnly(0));
+    onThreeNodes(cluster -> {
+      SimMember sender = cluster.member(0);
+      Runnable stop =
+          () -> {
+            List<Boolean> sent = new ArrayList<>();
+            sender.machine.onLoop(
+                0, () -> sender.frontEnd().subscribers.beforeStop(() -> sent.add(true)));
+            cluster.simulation.runUntil(
+                "the end of the streams", Duration.ofMillis(100), () -> !sent.isEmpty());
+            sender.crash();
+          };
+      assertThat(closingsAfter(cluster, "del", stop)).containsOnly(0);
     });
   }
 

@@ -420,8 +420,9 @@ public sealed interface ForwardRequest {
    * @param stream the id of the stream
    * @param first the number of the first message
    * @param gap the messages that were dropped before it; null for none
+   * @param messages empty if the stream rests
    */
-  record Messages(long stream, long first, @Nullable Gap gap, List<Message> messages)
+  record Messages(NodeId sender, long stream, long first, @Nullable Gap gap, List<Message> messages)
       implements ForwardRequest {
     static final Kind<Messages, RequestReader> KIND =
         new Kind<>(
@@ -429,13 +430,14 @@ public sealed interface ForwardRequest {
             Messages::write,
             in ->
                 new Messages(
+                    new NodeId(in.i64()),
                     in.i64(),
                     in.varint(),
                     in.flag() ? new Gap(in.varint(), in.names()) : null,
                     in.list(4, MAX_BATCH, () -> Message.read(in))));
 
     private void write(FieldWriter out) {
-      out.i64(stream).varint(first).flag(gap != null);
+      out.i64(sender.actor()).i64(stream).varint(first).flag(gap != null);
       if (gap != null) {
         out.varint(gap.ageMillis()).list(gap.channels(), name -> out.bytes(Bytes.of(name)));
       }

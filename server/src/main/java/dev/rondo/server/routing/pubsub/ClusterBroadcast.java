@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
@@ -165,16 +166,21 @@ final class ClusterBroadcast implements Broadcast, RemoteSubscribers {
 
   @Override
   public void whenArrived(Runnable task) {
-    whenConfirmed(this::isAwaited, task);
+    onStreams(this::isAwaited, MessageStream::whenConfirmed, task);
   }
 
-  /** Runs a task when some nodes have confirmed the messages until now, or stay silent. */
-  void whenConfirmed(Predicate<NodeId> nodes, Runnable task) {
+  /** See {@link SubscriberService#beforeStop}. */
+  void rest(Runnable task) {
+    onStreams(_ -> true, MessageStream::rest, task);
+  }
+
+  private void onStreams(
+      Predicate<NodeId> nodes, BiConsumer<MessageStream, Runnable> step, Runnable task) {
     Sum sum = new Sum(_ -> task.run());
     for (MessageStream stream : streams.all()) {
       if (nodes.test(stream.node)) {
         IntConsumer part = sum.part();
-        stream.whenConfirmed(() -> part.accept(0));
+        step.accept(stream, () -> part.accept(0));
       }
     }
     sum.end();

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The messages and keyspace events for one other node. They are numbered, and sent in batches, one
  * at a time, until that node confirms them. While it is unreachable they are kept for a while. If
- * some must be dropped, the next batch reports the {@link Gap}. See {@code server/FORWARD.md},
- * "Message streams". Thread-safe.
+ * some must be dropped, the next batch reports the {@link Gap}. After a quiet second an empty batch
+ * says that nothing is outstanding, so that the receiver can tell a crash from a rest. See {@code
+ * server/FORWARD.md}, "Message streams". Thread-safe.
  */
 final class MessageStream {
   /** How long an interruption is bridged. */
@@ -31,6 +32,9 @@ final class MessageStream {
 
   /** The limit of the messages that no client waits for. The others are limited as its requests. */
   static final long MAX_BYTES = 32L << 20;
+
+  /** How long a stream is quiet before it says that it rests. */
+  static final long REST_MILLIS = 1000;
 
   private static final Batcher.Limits BATCH = new Batcher.Limits(5000, 1 << 20);
   private static final long RETRY_MILLIS = 50;
@@ -73,6 +77,13 @@ final class MessageStream {
   /** Whether a batch is in flight, or waits for its retry. Otherwise everything is confirmed. */
   @GuardedBy("this")
   private boolean isBusy;
+
+  /** Whether the last batch had messages, so that the receiver expects another one. */
+  @GuardedBy("this")
+  private boolean isOpen;
+
+  @GuardedBy("this")
+  private boolean hasRestTimer;
 
   /** The dropped messages that no confirmed batch has reported; null for none. */
   @GuardedBy("this")
@@ -126,6 +137,43 @@ final class MessageStream {
     task.run();
   }
 
+  /** Tells the receiver at once that nothing is outstanding, and runs a task when it knows. */
+  void rest(Runnable task) {
+    whenConfirmed(() -> {
+      restAt(-1);
+      whenConfirmed(task);
+    });
+  }
+
+  /** Sends the empty batch unless there were messages since a number; -1 for any number. */
+  private void restAt(long number) {
+    boolean isQuiet;
+    boolean isStillOpen;
+    synchronized (this) {
+      hasRestTimer &= number < 0;
+      isQuiet = isOpen && !isBusy && (number < 0 || number == next);
+      isStillOpen = isOpen && !isBusy;
+      isBusy |= isQuiet;
+    }
+    if (isQuiet) {
+      send();
+    } else if (isStillOpen) {
+      restLater();
+    }
+  }
+
+  private void restLater() {
+    long number;
+    synchronized (this) {
+      if (hasRestTimer) {
+        return;
+      }
+      hasRestTimer = true;
+      number = next;
+    }
+    peers.after(REST_MILLIS, () -> restAt(number));
+  }
+
   @GuardedBy("this")
   private void count(Queued queued, int sign) {
     unawaitedBytes += queued.isAwaited() ? 0 : sign * queued.bytes();
@@ -167,7 +215,7 @@ final class MessageStream {
     Gap gap = reported == null ? null : reported.gap(peers.nanoTime());
     sender.send(
         node,
-        new Messages(id, first, gap, Lists.map(batch, Queued::message)),
+        new Messages(peers.state().self(), id, first, gap, Lists.map(batch, Queued::message)),
         Completions.of(counts -> confirmed(first, counts), _ -> failed(batch, reported)));
   }
 
@@ -180,9 +228,12 @@ final class MessageStream {
       }
       hasMore = !queue.isEmpty() || dropped != null;
       isBusy = hasMore;
+      isOpen = !counts.isEmpty();
     }
     if (hasMore) {
       send();
+    } else if (!counts.isEmpty()) {
+      restLater();
     }
     for (Waiter waiter : answered) {
       int index = (int) Math.max(-1, waiter.number() - first);

@@ -29,7 +29,7 @@ public final class SubscriberService {
     this.held = new HeldFilters(peers);
     this.granted = new GrantedFilters(peers, subscriptions);
     this.broadcast = new ClusterBroadcast(peers, held, granted);
-    this.receiver = new MessageReceiver(subscriptions, clock);
+    this.receiver = new MessageReceiver(peers, subscriptions, clock);
   }
 
   /** The sender of published messages. */
@@ -42,9 +42,12 @@ public final class SubscriberService {
     return broadcast;
   }
 
-  /** Runs a task when the nodes of all regions have this node's messages, or stay silent. */
-  public void whenSent(Runnable task) {
-    broadcast.whenConfirmed(_ -> true, task);
+  /**
+   * Runs a task when the nodes of all regions know that they have all messages of this node, or
+   * stay silent.
+   */
+  public void beforeStop(Runnable task) {
+    broadcast.rest(task);
   }
 
   public void addHandlers(RequestHandlers table) {

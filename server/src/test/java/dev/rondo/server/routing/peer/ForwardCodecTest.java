@@ -169,12 +169,13 @@ final class ForwardCodecTest {
                 new ForwardRequest.Publish(SubscriptionKind.CHANNEL, Bytes.of("c"), Bytes.of("m"))),
             new ForwardRequest.Message.Event(
                 new KeyNotification(new Key(5, Bytes.of("k")), "del", true, false)));
-    String start = "0166" + "0000000000000009" + "ac02";
+    String start = "0166" + "0000000000000007" + "0000000000000009" + "ac02";
     assertGolden(
-        new ForwardRequest.Messages(9, 300, null, messages),
+        new ForwardRequest.Messages(new NodeId(7), 9, 300, null, messages),
         start + "00" + "02" + "00" + "000163016d" + "01" + "05010364656c016b");
     assertGolden(
-        new ForwardRequest.Messages(9, 300, new ForwardRequest.Gap(7, List.of("c")), List.of()),
+        new ForwardRequest.Messages(
+            new NodeId(7), 9, 300, new ForwardRequest.Gap(7, List.of("c")), List.of()),
         start + "01" + "07" + "010163" + "00");
     assertGolden(
         new ForwardRequest.Receivers(SubscriptionKind.SHARD_CHANNEL, Bytes.of("c")),
