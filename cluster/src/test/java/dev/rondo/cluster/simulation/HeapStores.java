@@ -53,6 +53,7 @@ public final class HeapStores {
                 TreeElements.MIN_ELEMENTS,
                 StoreLimits.MIN_SAMPLES),
             () -> "the only boot"),
-        ExpiryRules.NONE);
+        ExpiryRules.NONE,
+        sink -> sink);
   }
 }

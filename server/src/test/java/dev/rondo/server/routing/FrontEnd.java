@@ -72,6 +72,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -288,7 +289,13 @@ public final class FrontEnd implements AutoCloseable {
   /** A copy of a key arrives, from another node or as a hint. */
   void arrives(String key, Entry copy) {
     CompletableFuture<Boolean> merged = new CompletableFuture<>();
-    replica.merges().merge(new Key(0, Bytes.of(key)), copy, completing(merged::complete));
+    replica
+        .merges()
+        .merge(
+            new Key(0, Bytes.of(key)),
+            copy,
+            UnaryOperator.identity(),
+            completing(merged::complete));
     merged.join();
   }
 

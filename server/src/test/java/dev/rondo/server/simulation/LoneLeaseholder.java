@@ -42,6 +42,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -149,7 +150,8 @@ final class LoneLeaseholder implements WritePermit, AutoCloseable {
     if (sent.delta() == null
         || !LoneLeaseholder.<Boolean>await(
             done -> replica.merges().merge(keyOf(key), sent.delta(), done))) {
-      LoneLeaseholder.<Boolean>await(done -> replica.merges().merge(keyOf(key), sent.row(), done));
+      LoneLeaseholder.<Boolean>await(
+          done -> replica.merges().merge(keyOf(key), sent.row(), UnaryOperator.identity(), done));
     }
   }
 

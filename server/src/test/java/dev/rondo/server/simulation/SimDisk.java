@@ -169,7 +169,8 @@ final class SimDisk {
                 threads,
                 limits,
                 new SimMachine("boot " + boots, hasLostWitness)),
-            new ExpiryRules((_, _) -> false, expired));
+            new ExpiryRules((_, _) -> false, expired),
+            sink -> sink);
     store.pauseExpiry(true);
     threads.afterTask(() -> check(store, guard));
     return store;

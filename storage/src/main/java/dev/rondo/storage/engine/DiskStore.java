@@ -113,11 +113,6 @@ public final class DiskStore implements Store {
 
   /** Opens a store on any table, log and threads; the settings' directory is not used. */
   public static DiskStore open(
-      StoreSettings settings, StoreResources resources, ExpiryRules rules) {
-    return open(settings, resources, rules, sink -> sink);
-  }
-
-  static DiskStore open(
       StoreSettings settings,
       StoreResources resources,
       ExpiryRules rules,

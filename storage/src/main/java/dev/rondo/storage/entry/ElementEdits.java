@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -206,5 +207,19 @@ public final class ElementEdits {
   /** The edits in ascending order of the element keys. */
   Collection<Edit> ascending() {
     return several != null ? several.values() : only != null ? List.of(only) : List.of();
+  }
+
+  /**
+   * Removes the elements that some arguments name, and returns how many different ones existed.
+   *
+   * @param from the first of these arguments
+   */
+  public int removeAll(byte[][] arguments, int from, Predicate<byte[]> exists) {
+    int removed = 0;
+    for (int i = from; i < arguments.length; i++) {
+      removed += exists.test(arguments[i]) && !removes(arguments[i]) ? 1 : 0;
+      remove(arguments[i]);
+    }
+    return removed;
   }
 }

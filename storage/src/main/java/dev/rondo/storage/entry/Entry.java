@@ -377,4 +377,9 @@ public record Entry(
   public long loadedBytes() {
     return weightBytes() - elements.memoryBytes() + elements.weightBytes();
   }
+
+  /** The expiry that a changed value keeps; {@link #NO_EXPIRY} if there is no entry. */
+  public static long expiryOf(@Nullable Entry current) {
+    return current == null ? NO_EXPIRY : current.expireAtMillis;
+  }
 }

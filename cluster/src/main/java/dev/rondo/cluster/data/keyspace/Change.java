@@ -203,7 +203,7 @@ public record Change<T extends @Nullable Object>(T result, Effect effect, List<K
   /** Makes the key a string, and leaves its TTL alone. */
   public static <T extends @Nullable Object> Change<T> updateString(
       T result, @Nullable Entry current, byte[] value) {
-    return new Change<>(result, new PutString(value, expiryOf(current), false, true));
+    return new Change<>(result, new PutString(value, Entry.expiryOf(current), false, true));
   }
 
   /**
@@ -214,17 +214,13 @@ public record Change<T extends @Nullable Object>(T result, Effect effect, List<K
   public static <T extends @Nullable Object> Change<T> increment(
       T result, @Nullable Entry current, byte @Nullable [] found, byte[] sum) {
     return new Change<>(
-        result, new PutString(sum, expiryOf(current), false, true, Increment.of(found)));
+        result, new PutString(sum, Entry.expiryOf(current), false, true, Increment.of(found)));
   }
 
   /** Replaces all elements of the key, and leaves its TTL alone. */
   public static <T extends @Nullable Object> Change<T> updateCollection(
       T result, @Nullable Entry current, DataType type, ElementEdits edits) {
-    return new Change<>(result, new PutCollection(type, edits, expiryOf(current), true));
-  }
-
-  private static long expiryOf(@Nullable Entry current) {
-    return current == null ? Entry.NO_EXPIRY : current.expireAtMillis();
+    return new Change<>(result, new PutCollection(type, edits, Entry.expiryOf(current), true));
   }
 
   /** Whether an effect changes the contents, and neither sets nor clears the TTL. */

@@ -158,17 +158,9 @@ public final class Merges {
    * Merges the entry of another replica into this node's copy, unless it is older than the last
    * flush of the database.
    *
-   * @param done receives whether that changed the copy
-   */
-  public void merge(Key key, Entry incoming, Completion<Boolean> done) {
-    mergeLive(key, incoming, EntryMerge.UNKNOWN, done);
-  }
-
-  /**
-   * Merges an entry like {@link #merge(Key, Entry, Completion)}, for a request with a deadline.
-   *
    * @param withDeadline wraps {@code done} if the merge needs ranges, and so may wait for a
    *     transfer
+   * @param done receives whether that changed the copy
    */
   public void merge(
       Key key,

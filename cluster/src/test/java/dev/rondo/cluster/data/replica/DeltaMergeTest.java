@@ -35,6 +35,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -124,7 +125,8 @@ class DeltaMergeTest {
     var _ = set(coordinator, "user", "ada");
     var _ = set(coordinator, "seen", "0");
     var _ =
-        DeltaMergeTest.<Boolean>await(done -> other.merges().merge(KEY, read(coordinator), done));
+        DeltaMergeTest.<Boolean>await(
+            done -> other.merges().merge(KEY, read(coordinator), UnaryOperator.identity(), done));
   }
 
   @Test

@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -124,7 +125,9 @@ class RangeMergeTest {
     }
     try (TestPeers node = TestPeers.onDisk(directory)) {
       Merges merges = node.replica.merges();
-      assertThat(RangeMergeTest.<Boolean>await(done -> merges.merge(KEY, versions.get(0), done)))
+      assertThat(
+              RangeMergeTest.<Boolean>await(
+                  done -> merges.merge(KEY, versions.get(0), UnaryOperator.identity(), done)))
           .isTrue();
       AtomicInteger arrived = new AtomicInteger();
       RangeSource overtaken =
@@ -141,6 +144,7 @@ class RangeMergeTest {
                   EntryDelta.between(
                       versions.get(arrived.get()), versions.get(arrived.incrementAndGet()));
               merges.merge(KEY, Objects.requireNonNull(late), Completions.always(() -> {}));
+
               return false;
             }
           };

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -160,7 +161,10 @@ class HintDeliveryTest {
   void copyThatIsSlowToCatchUpGetsNoWholeEntry() throws InterruptedException {
     Key key = TestPeers.key("large");
     Entry entry = TestPeers.written(2, 5, "v");
-    peers.replica.merges().merge(key, entry, Completions.always(() -> {}));
+    peers
+        .replica
+        .merges()
+        .merge(key, entry, UnaryOperator.identity(), Completions.always(() -> {}));
     peers
         .replica
         .recent()

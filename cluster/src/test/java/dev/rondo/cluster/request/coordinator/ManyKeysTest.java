@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -71,7 +72,11 @@ class ManyKeysTest {
       peers
           .replica
           .merges()
-          .merge(key, stored, Completions.of(merged::complete, merged::completeExceptionally));
+          .merge(
+              key,
+              stored,
+              UnaryOperator.identity(),
+              Completions.of(merged::complete, merged::completeExceptionally));
       merged.join();
     }
     WriteRecord record =

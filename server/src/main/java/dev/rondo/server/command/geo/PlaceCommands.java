@@ -54,32 +54,13 @@ final class PlaceCommands {
   }
 
   static void geohash(Invocation call) {
-    call.read(
-        call.key(1),
-        (entry, out) -> {
-          SortedSet places = SortedSet.of(entry);
-          out.array(call.argumentCount() - 2);
-          for (int i = 2; i < call.argumentCount(); i++) {
-            OptionalDouble score = places.scoreOf(call.argument(i));
-            if (score.isPresent()) {
-              out.bulk(Geohash.text(score.getAsDouble()));
-            } else {
-              out.nil();
-            }
-          }
-        });
+    SortedSet.readScores(
+        call,
+        (score, out) -> score.ifPresentOrElse(known -> out.bulk(Geohash.text(known)), out::nil));
   }
 
   static void geopos(Invocation call) {
-    call.read(
-        call.key(1),
-        (entry, out) -> {
-          SortedSet places = SortedSet.of(entry);
-          out.array(call.argumentCount() - 2);
-          for (int i = 2; i < call.argumentCount(); i++) {
-            writePoint(places.scoreOf(call.argument(i)), out);
-          }
-        });
+    SortedSet.readScores(call, PlaceCommands::writePoint);
   }
 
   private static void writePoint(OptionalDouble score, ReplyWriter out) {

@@ -88,14 +88,7 @@ final class HashWrites {
         (current, nowMillis) -> {
           Hash hash = Hash.of(current, nowMillis);
           ElementEdits edits = hash.edits();
-          int removed = 0;
-          for (int i = 2; i < call.argumentCount(); i++) {
-            byte[] field = call.argument(i);
-            if (hash.contains(field) && !edits.removes(field)) {
-              removed++;
-            }
-            edits.remove(field);
-          }
+          int removed = edits.removeAll(call.arguments(), 2, hash::contains);
           return Change.remove(removed, DataType.HASH, edits, removed > 0).as(Events.HDEL);
         },
         (removed, out) -> out.integer(removed));

@@ -51,12 +51,7 @@ final class MemberCommands {
         (current, _) -> {
           MapElements members = membersOrNull(current);
           ElementEdits edits = new ElementEdits();
-          int removed = 0;
-          for (int i = 2; i < call.argumentCount(); i++) {
-            byte[] member = call.argument(i);
-            removed += contains(members, member) && !edits.removes(member) ? 1 : 0;
-            edits.remove(member);
-          }
+          int removed = edits.removeAll(call.arguments(), 2, member -> contains(members, member));
           return Change.remove(removed, DataType.SET, edits, removed > 0).as(Events.SREM);
         },
         MemberCommands::writeCount);

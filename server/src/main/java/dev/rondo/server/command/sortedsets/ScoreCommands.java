@@ -75,12 +75,7 @@ final class ScoreCommands {
         (current, _) -> {
           SortedSet set = SortedSet.of(current);
           ElementEdits edits = new ElementEdits();
-          int removed = 0;
-          for (int i = 2; i < call.argumentCount(); i++) {
-            byte[] member = call.argument(i);
-            removed += set.contains(member) && !edits.removes(member) ? 1 : 0;
-            edits.remove(member);
-          }
+          int removed = edits.removeAll(call.arguments(), 2, set::contains);
           return Change.remove(removed, DataType.SORTED_SET, edits, removed > 0).as(Events.ZREM);
         },
         (removed, out) -> out.integer(removed));
@@ -97,15 +92,7 @@ final class ScoreCommands {
   }
 
   static void zmscore(Invocation call) {
-    call.read(
-        call.key(1),
-        (entry, out) -> {
-          SortedSet set = SortedSet.of(entry);
-          out.array(call.argumentCount() - 2);
-          for (int i = 2; i < call.argumentCount(); i++) {
-            writeScore(set.scoreOf(call.argument(i)), out);
-          }
-        });
+    SortedSet.readScores(call, ScoreCommands::writeScore);
   }
 
   private static void writeScore(OptionalDouble score, ReplyWriter out) {

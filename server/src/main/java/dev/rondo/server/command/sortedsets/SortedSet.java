@@ -3,7 +3,9 @@ package dev.rondo.server.command.sortedsets;
 import dev.rondo.cluster.data.keyspace.Change;
 import dev.rondo.cluster.data.keyspace.KeyEvent;
 import dev.rondo.cluster.data.keyspace.Update;
+import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.TypeChecks;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
@@ -13,6 +15,7 @@ import dev.rondo.storage.entry.Scores;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
+import java.util.function.BiConsumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -162,5 +165,18 @@ public final class SortedSet {
       order = known;
     }
     return known;
+  }
+
+  /** Replies with an array that has an item for the score of each member after the key. */
+  public static void readScores(Invocation call, BiConsumer<OptionalDouble, ReplyWriter> item) {
+    call.read(
+        call.key(1),
+        (entry, out) -> {
+          SortedSet set = of(entry);
+          out.array(call.argumentCount() - 2);
+          for (int i = 2; i < call.argumentCount(); i++) {
+            item.accept(set.scoreOf(call.argument(i)), out);
+          }
+        });
   }
 }

@@ -73,6 +73,6 @@ record SetOptions(
     if (expiry != null) {
       return expiry.atMillis(nowMillis, command);
     }
-    return keepTtl ? Strings.expiryOf(current) : Entry.NO_EXPIRY;
+    return keepTtl ? Entry.expiryOf(current) : Entry.NO_EXPIRY;
   }
 }

@@ -59,11 +59,6 @@ public final class Strings {
     return entry == null || from >= end ? EMPTY : entry.stringRange(from, end);
   }
 
-  /** The expiry a changed value keeps, in milliseconds since 1970. */
-  public static long expiryOf(@Nullable Entry entry) {
-    return entry == null ? Entry.NO_EXPIRY : entry.expireAtMillis();
-  }
-
   /** As {@link #valueOrNull}: the value as the result of an update. */
   static Optional<byte[]> value(@Nullable Entry entry) {
     return Optional.ofNullable(valueOrNull(entry));
