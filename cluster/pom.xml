@@ -86,6 +86,8 @@
                 <include>dev/rondo/cluster/linearizability/**</include>
                 <include>dev/rondo/cluster/simulation/**</include>
                 <include>dev/rondo/cluster/KeptInMemory*</include>
+                <include>dev/rondo/cluster/request/coordinator/SettledCluster*</include>
+                <include>dev/rondo/cluster/request/coordinator/TestSettings*</include>
               </includes>
             </configuration>
           </execution>
