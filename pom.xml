@@ -62,6 +62,7 @@
     <gson.version>2.15.0</gson.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <hash4j.version>0.32.0</hash4j.version>
+    <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <picocli.version>4.7.7</picocli.version>
     <redis-replicator.version>3.11.0</redis-replicator.version>
     <rocksdb.version>11.14.0</rocksdb.version>
@@ -189,6 +190,12 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <!-- the percentiles of rondo bench; Micrometer needs it anyway -->
+        <groupId>org.hdrhistogram</groupId>
+        <artifactId>HdrHistogram</artifactId>
+        <version>${hdrhistogram.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>

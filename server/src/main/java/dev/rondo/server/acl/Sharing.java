@@ -1,5 +1,6 @@
 package dev.rondo.server.acl;
 
+import dev.rondo.cluster.async.Completions;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import org.slf4j.LoggerFactory;
@@ -12,16 +13,12 @@ public interface Sharing {
 
   /** For a change whose result no client waits for; a failure is logged. */
   Completion<Done> UNANSWERED =
-      new Completion<>() {
-        @Override
-        public void success(Done done) {}
-
-        @Override
-        public void failure(Throwable cause) {
-          LoggerFactory.getLogger(Sharing.class)
-              .error("a change of users was not saved and did not reach the other nodes", cause);
-        }
-      };
+      Completions.of(
+          _ -> {},
+          cause ->
+              LoggerFactory.getLogger(Sharing.class)
+                  .error(
+                      "a change of users was not saved and did not reach the other nodes", cause));
 
   /**
    * To be called after a change.

@@ -55,12 +55,6 @@ public final class WatchTable implements PutListener {
   }
 
   @Override
-  public void removed(Key key) {}
-
-  @Override
-  public void flushed() {}
-
-  @Override
   public void swapped() {
     watchers.forEach((key, all) ->
         keyspace.read(

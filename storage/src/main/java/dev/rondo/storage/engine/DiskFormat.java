@@ -24,13 +24,8 @@ final class DiskFormat {
     raiseTo(Math.max(found, MetaRows.PREVIOUS_FORMAT));
   }
 
-  /** Whether the store may write what the previous release cannot read. */
-  boolean isCurrent() {
-    return number == MetaRows.FORMAT;
-  }
-
   void upgrade() {
-    if (!isCurrent()) {
+    if (number != MetaRows.FORMAT) {
       raiseTo(MetaRows.FORMAT);
     }
   }

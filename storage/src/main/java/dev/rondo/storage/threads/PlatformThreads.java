@@ -11,7 +11,6 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,8 +64,7 @@ public final class PlatformThreads implements StoreThreads {
   }
 
   private static ThreadFactory numbered(String prefix) {
-    AtomicInteger number = new AtomicInteger();
-    return task -> new Thread(task, prefix + number.incrementAndGet());
+    return Thread.ofPlatform().name(prefix, 1).factory();
   }
 
   private static ThreadPoolExecutor pool(int threads, ThreadFactory factory) {

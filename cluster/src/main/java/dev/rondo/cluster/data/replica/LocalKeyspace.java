@@ -1,6 +1,7 @@
 package dev.rondo.cluster.data.replica;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.DelegatingCompletion;
 import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.KeyEvent;
@@ -136,17 +137,7 @@ final class LocalKeyspace implements Keyspace {
         database,
         cursor,
         maxKeys,
-        new Completion<>() {
-          @Override
-          public void success(ScanChunk chunk) {
-            done.success(liveRows(chunk, replica.nowMillis()));
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            done.failure(cause);
-          }
-        });
+        Completions.map(done, chunk -> liveRows(chunk, replica.nowMillis())));
   }
 
   @Override

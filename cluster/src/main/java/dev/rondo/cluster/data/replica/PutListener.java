@@ -11,25 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface PutListener {
   /** A listener that ignores everything. */
-  PutListener NONE =
-      new PutListener() {
-        @Override
-        public boolean isListening() {
-          return false;
-        }
-
-        @Override
-        public void put(Key key, Entry entry) {}
-
-        @Override
-        public void removed(Key key) {}
-
-        @Override
-        public void flushed() {}
-
-        @Override
-        public void swapped() {}
-      };
+  PutListener NONE = () -> false;
 
   /** Notifies two listeners. */
   static PutListener both(PutListener one, PutListener other) {
@@ -101,10 +83,10 @@ public interface PutListener {
    *
    * @param entry the new entry; may be a tombstone or expired
    */
-  void put(Key key, Entry entry);
+  default void put(Key key, Entry entry) {}
 
   /** A key was deleted without a tombstone. */
-  void removed(Key key);
+  default void removed(Key key) {}
 
   /** Calls {@link #put}, or {@link #removed} if there is no entry. */
   default void written(Key key, @Nullable Entry entry) {
@@ -116,10 +98,10 @@ public interface PutListener {
   }
 
   /** Databases were emptied; all their keys are absent. */
-  void flushed();
+  default void flushed() {}
 
   /** Two databases were exchanged; any of their keys may have changed. */
-  void swapped();
+  default void swapped() {}
 
   /**
    * A key has changed or was deleted; called in addition to {@link #put} and {@link #removed}.

@@ -109,18 +109,12 @@ final class RowRecovery {
   private void fetch(Key key) {
     recover(
         key,
-        new Completion<>() {
-          @Override
-          public void success(Boolean replaced) {
-            inProgress.remove(key);
-          }
-
-          @Override
-          public void failure(Throwable cause) {
-            LOG.debug("{} cannot be recovered yet", key, cause);
-            inProgress.remove(key);
-          }
-        });
+        Completions.of(
+            _ -> inProgress.remove(key),
+            cause -> {
+              LOG.debug("{} cannot be recovered yet", key, cause);
+              inProgress.remove(key);
+            }));
   }
 
   /**

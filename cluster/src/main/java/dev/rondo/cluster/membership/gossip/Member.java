@@ -125,24 +125,7 @@ public record Member(
 
   /** The same member in another data centre. */
   public Member in(String otherDataCentre) {
-    return new Member(
-        id,
-        incarnation,
-        heartbeat,
-        state,
-        busAddress,
-        clientAddress,
-        rack,
-        otherDataCentre,
-        weight,
-        delayMillis,
-        protocolVersion,
-        tlsPort,
-        sentinelPort,
-        isFull,
-        share,
-        directPort,
-        affiliation);
+    return with(otherDataCentre, isFull, share, delayMillis, affiliation);
   }
 
   /** The same member in another state. */
@@ -178,21 +161,25 @@ public record Member(
 
   /** The same member, which is full or not. */
   public Member withFull(boolean full) {
-    return with(full, share, delayMillis, affiliation);
+    return with(dataCentre, full, share, delayMillis, affiliation);
   }
 
   /** The same member with another affiliation. */
   Member with(Affiliation newAffiliation) {
-    return with(isFull, share, delayMillis, newAffiliation);
+    return with(dataCentre, isFull, share, delayMillis, newAffiliation);
   }
 
   /** The same member with another share and delay. */
   public Member withShare(LeaseShare newShare, int newDelayMillis) {
-    return with(isFull, newShare, newDelayMillis, affiliation);
+    return with(dataCentre, isFull, newShare, newDelayMillis, affiliation);
   }
 
   private Member with(
-      boolean full, LeaseShare newShare, int newDelayMillis, Affiliation newAffiliation) {
+      String newDataCentre,
+      boolean full,
+      LeaseShare newShare,
+      int newDelayMillis,
+      Affiliation newAffiliation) {
     return new Member(
         id,
         incarnation,
@@ -201,7 +188,7 @@ public record Member(
         busAddress,
         clientAddress,
         rack,
-        dataCentre,
+        newDataCentre,
         weight,
         newDelayMillis,
         protocolVersion,

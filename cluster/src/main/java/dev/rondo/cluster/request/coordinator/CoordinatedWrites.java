@@ -359,29 +359,25 @@ public final class CoordinatedWrites {
       Runnable sent,
       Completion<T> done) {
     long failedCommits = local.store().failedCommits();
-    return new Completion<>() {
-      @Override
-      public void success(AppliedTransaction<T> applied) {
-        open.forEach((key, each) -> {
-          Entry entry = applied.written().get(key);
-          if (entry == null) {
-            each.end(false);
-          } else {
-            each.applied(entry.version());
+    return Completions.of(
+        applied -> {
+          open.forEach((key, each) -> {
+            Entry entry = applied.written().get(key);
+            if (entry == null) {
+              each.end(false);
+            } else {
+              each.applied(entry.version());
+            }
+          });
+          replicateAll(request, lease, applied, open, failedCommits, done);
+          if (applied.hasEffect()) {
+            sent.run();
           }
+        },
+        cause -> {
+          open.forEach((_, each) -> abandon(each, cause));
+          done.failure(cause);
         });
-        replicateAll(request, lease, applied, open, failedCommits, done);
-        if (applied.hasEffect()) {
-          sent.run();
-        }
-      }
-
-      @Override
-      public void failure(Throwable cause) {
-        open.forEach((_, each) -> abandon(each, cause));
-        done.failure(cause);
-      }
-    };
   }
 
   /** Sends what a transaction did to the other replicas, as one record. */

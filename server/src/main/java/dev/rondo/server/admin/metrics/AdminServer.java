@@ -14,7 +14,6 @@ import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
@@ -80,7 +79,7 @@ public final class AdminServer implements AutoCloseable {
       HttpHandler console)
       throws IOException {
     HttpServer http = create(address, tls);
-    AtomicInteger number = new AtomicInteger();
+
     ThreadPoolExecutor threads =
         new ThreadPoolExecutor(
             THREADS,
@@ -88,11 +87,7 @@ public final class AdminServer implements AutoCloseable {
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(QUEUE),
-            task -> {
-              Thread thread = new Thread(task, "rondo-admin-" + number.incrementAndGet());
-              thread.setDaemon(true);
-              return thread;
-            });
+            Thread.ofPlatform().name("rondo-admin-", 1).daemon().factory());
     threads.allowCoreThreadTimeOut(true);
     UnfinishedRequests unfinished = new UnfinishedRequests();
     http.setExecutor(task -> threads.execute(() -> unfinished.run(task)));

@@ -8,8 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads a file whatever editor saved it: with a byte-order mark, in UTF-16 or in UTF-32. */
 public final class TextFile {
-  private static final Charset UTF_32BE = Charset.forName("UTF-32BE");
-  private static final Charset UTF_32LE = Charset.forName("UTF-32LE");
 
   /** The three bytes of the mark in UTF-8. */
   private static final String BYTE_ORDER_MARK = "\u00EF\u00BB\u00BF";
@@ -51,10 +49,10 @@ public final class TextFile {
       first = first << 8 | (i < file.length ? file[i] & 0xFF : 1);
     }
     if (first == 0x0000FEFF || (first & 0xFFFFFF00) == 0) {
-      return UTF_32BE;
+      return StandardCharsets.UTF_32BE;
     }
     if (first == 0xFFFE0000 || (first & 0x00FFFFFF) == 0) {
-      return UTF_32LE;
+      return StandardCharsets.UTF_32LE;
     }
     int firstPair = first >>> 16;
     if (firstPair == 0xFEFF || (firstPair & 0xFF00) == 0) {

@@ -128,18 +128,9 @@ public final class RemoteTracking implements PutListener {
     changed(key, origin);
   }
 
-  @Override
-  public void put(Key key, Entry entry) {}
-
-  @Override
-  public void removed(Key key) {}
-
   /** Every node empties its databases itself, and notifies its own clients. */
   @Override
   public void flushed() {}
-
-  @Override
-  public void swapped() {}
 
   @Override
   public void changed(Key key, long origin) {

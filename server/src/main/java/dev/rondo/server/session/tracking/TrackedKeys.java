@@ -186,12 +186,6 @@ public final class TrackedKeys implements PutListener, ReadTracker {
   }
 
   @Override
-  public void removed(Key key) {}
-
-  @Override
-  public void put(Key key, Entry entry) {}
-
-  @Override
   public void swapped() {
     flushed();
   }

@@ -33,12 +33,7 @@ public final class DiscoveredRoutes implements Routes {
   private final Consumer<String> log;
   private final ScheduledThreadPoolExecutor thread =
       new ScheduledThreadPoolExecutor(
-          1,
-          task -> {
-            Thread daemon = new Thread(task, "rondo-discovery");
-            daemon.setDaemon(true);
-            return daemon;
-          });
+          1, Thread.ofPlatform().name("rondo-discovery").daemon().factory());
   private volatile List<ClusterMaster> masters = List.of();
   private @Nullable RedisConnection connection;
   private ServerAddress source;

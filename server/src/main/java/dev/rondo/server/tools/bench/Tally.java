@@ -1,13 +1,14 @@
 package dev.rondo.server.tools.bench;
 
 import dev.rondo.server.redis.reply.RedisValue;
+import org.HdrHistogram.Histogram;
 
 /**
  * Adds up the results of a period. Percentiles are rounded up by less than 2%. The server's latency
  * histogram is too coarse for a benchmark: it rounds up by as much as 12.5%.
  */
 final class Tally {
-  private static final int PRECISION_BITS = 6;
+  private static final int SIGNIFICANT_DIGITS = 2;
 
   final long startNanos;
   long endNanos = Long.MAX_VALUE;
@@ -15,7 +16,7 @@ final class Tally {
   long disconnects;
 
   private final String name;
-  private final long[] histogram = new long[bucketOf(Integer.MAX_VALUE) + 1];
+  private final Histogram histogram = new Histogram(SIGNIFICANT_DIGITS);
   private long ended;
   private long maxMicros;
   private long late;
@@ -31,7 +32,7 @@ final class Tally {
   void add(long nanos, RedisValue reply, boolean isMissing, int lostWrites) {
     long micros = nanos / 1000;
     boolean failed = reply instanceof RedisValue.Failure;
-    histogram[bucketOf((int) Math.min(Integer.MAX_VALUE, micros))]++;
+    histogram.recordValue(micros);
     ended++;
     maxMicros = Math.max(maxMicros, micros);
     late += failed || micros > IntervalStats.LATE_MILLIS * 1000L ? 1 : 0;
@@ -44,20 +45,8 @@ final class Tally {
     return endNanos != Long.MAX_VALUE && ended == issued;
   }
 
-  private static int bucketOf(int micros) {
-    int shift =
-        Math.max(0, Integer.SIZE - 1 - Integer.numberOfLeadingZeros(micros) - PRECISION_BITS);
-    return (shift << PRECISION_BITS) + (micros >> shift);
-  }
-
-  private double percentileMillis(int permille) {
-    int bucket = 0;
-    for (long sum = histogram[0]; 1000 * sum < permille * ended; ) {
-      sum += histogram[++bucket];
-    }
-    int shift = Math.max(0, (bucket >> PRECISION_BITS) - 1);
-    long highest = ((bucket + 1L - (shift << PRECISION_BITS)) << shift) - 1;
-    return Math.min(highest, maxMicros) / 1e3;
+  private double percentileMillis(double percent) {
+    return Math.min(histogram.getValueAtPercentile(percent), maxMicros) / 1e3;
   }
 
   IntervalStats stats(long originNanos) {
@@ -66,9 +55,9 @@ final class Tally {
         (startNanos - originNanos) / 1e9,
         (endNanos - startNanos) / 1e9,
         ended,
-        percentileMillis(500),
-        percentileMillis(990),
-        percentileMillis(999),
+        percentileMillis(50),
+        percentileMillis(99),
+        percentileMillis(99.9),
         maxMicros / 1e3,
         late,
         errors,

@@ -27,7 +27,8 @@ final class LogAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     output =
         new QueuedOutput(
             target,
-            Executors.newSingleThreadExecutor(LogAppender::writerThread),
+            Executors.newSingleThreadExecutor(
+                Thread.ofPlatform().name("rondo-log").daemon().factory()),
             count -> encoder.encode(loss(loggers, count)));
   }
 
@@ -97,12 +98,6 @@ final class LogAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
       text = redacted(text, suppressed);
     }
     return redacted(text, thrown.getCause());
-  }
-
-  private static Thread writerThread(Runnable task) {
-    Thread thread = new Thread(task, "rondo-log");
-    thread.setDaemon(true);
-    return thread;
   }
 
   private static ILoggingEvent loss(LoggerContext loggers, long count) {

@@ -108,22 +108,19 @@ final class MigrationRun implements Callable<Integer> {
   }
 
   private void finishOnEnter() {
-    Thread reader =
-        new Thread(
-            () -> {
-              // not closed: standard input belongs to the process
-              BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
-              try {
-                if (in.readLine() != null) {
-                  migration.finish();
-                }
-              } catch (IOException e) {
-                LOG.debug("standard input cannot be read", e);
-              }
-            },
-            "rondo-import-enter");
-    reader.setDaemon(true);
-    reader.start();
+    Runnable reader =
+        () -> {
+          // not closed: standard input belongs to the process
+          BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+          try {
+            if (in.readLine() != null) {
+              migration.finish();
+            }
+          } catch (IOException e) {
+            LOG.debug("standard input cannot be read", e);
+          }
+        };
+    Thread.ofPlatform().name("rondo-import-enter").daemon().start(reader);
   }
 
   private int report(List<Key> different) {

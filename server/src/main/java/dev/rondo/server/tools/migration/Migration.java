@@ -213,18 +213,15 @@ public final class Migration {
     for (MigrationTask task : tasks) {
       CompletableFuture<List<Key>> end = new CompletableFuture<>();
       ends.add(end);
-      Thread thread =
-          new Thread(
-              () -> {
-                try {
-                  end.complete(task.run());
-                } catch (IOException | InterruptedException | RuntimeException | Error e) {
-                  end.completeExceptionally(e);
-                }
-              },
-              "rondo-import");
-      thread.setDaemon(true);
-      thread.start();
+      Runnable work =
+          () -> {
+            try {
+              end.complete(task.run());
+            } catch (IOException | InterruptedException | RuntimeException | Error e) {
+              end.completeExceptionally(e);
+            }
+          };
+      Thread.ofPlatform().name("rondo-import").daemon().start(work);
     }
   }
 
