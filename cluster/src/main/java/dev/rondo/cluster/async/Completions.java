@@ -83,15 +83,24 @@ public final class Completions {
   /** A completion that runs a task first, whatever the outcome. */
   public static <A extends @Nullable Object> Completion<A> after(
       Runnable task, Completion<A> done) {
-    return of(
-        value -> {
-          task.run();
-          done.success(value);
-        },
-        cause -> {
-          task.run();
-          done.failure(cause);
-        });
+    return new Completion<>() {
+      @Override
+      public void success(A value) {
+        task.run();
+        done.success(value);
+      }
+
+      @Override
+      public void enters(Stage stage) {
+        done.enters(stage);
+      }
+
+      @Override
+      public void failure(Throwable cause) {
+        task.run();
+        done.failure(cause);
+      }
+    };
   }
 
   /** A completion that only runs a task, whatever the outcome. */

@@ -254,6 +254,7 @@ final class SharedUsersTest {
     two.set("shop", "resetpass >second");
     two.users.delete(List.of("former"));
     two.metadata.yieldToCluster(1, false);
+    two.metadata.joined();
     two.confirm();
     assertValid("default", "first");
     assertValid("shop", "second");
