@@ -159,12 +159,14 @@ final class RoutedTransaction extends RoutedCall {
             session,
             dispatcher.keyspace(),
             consistency,
-            Completions.of(
-                first ->
-                    first.ifPresentOrElse(
-                        replies -> runOthers(isFirst, replies.split(), target),
-                        () -> deliver(ReplyWriter::nilArray, target)),
-                cause -> refuse(cause, target)));
+            Completions.staged(
+                this::enter,
+                Completions.of(
+                    first ->
+                        first.ifPresentOrElse(
+                            replies -> runOthers(isFirst, replies.split(), target),
+                            () -> deliver(ReplyWriter::nilArray, target)),
+                    cause -> refuse(cause, target))));
   }
 
   @Override

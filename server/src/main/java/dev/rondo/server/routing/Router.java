@@ -219,7 +219,10 @@ final class Router {
     }
     for (Queued queued : transaction.queue()) {
       CommandSpec spec = queued.spec();
-      mayUseAnyKey |= spec.is(CommandFlag.WHOLE_KEYSPACE) || queued.isProgram();
+      mayUseAnyKey |=
+          spec.is(CommandFlag.WHOLE_KEYSPACE)
+              || spec.is(CommandFlag.COUNTS_KEYS)
+              || queued.isProgram();
       if (spec.is(CommandFlag.WHOLE_KEYSPACE) && oneSlot) {
         return new Route.Refuse(ErrorReplies.crossSlot(spec));
       } else if (spec.flushes() && !state.keepsTogether()) {

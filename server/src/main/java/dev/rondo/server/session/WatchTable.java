@@ -48,10 +48,8 @@ public final class WatchTable implements PutListener {
   }
 
   @Override
-  public void put(Key key, Entry entry) {
-    if (!entry.isTombstone()) {
-      watchers.getOrDefault(key, Set.of()).forEach(watcher -> watcher.written(key));
-    }
+  public void changed(Key key, long origin) {
+    watchers.getOrDefault(key, Set.of()).forEach(watcher -> watcher.written(key));
   }
 
   @Override

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,6 +102,23 @@ final class WatchAndPublishTest {
     assertThat(execRunsAfter(before, between, single, single)).isEqualTo(runs);
     for (LocalNode node : cluster) {
       assertThat(execRunsAfter(before, between, node, cluster.getFirst())).isEqualTo(runs);
+    }
+  }
+
+  @Test
+  void aSingleNodeNoticesAKeyThatOneTransactionCreatesAndDeletes() throws IOException {
+    assertThat(execRunsAfter("PING", "MULTI;SET @ v;DEL @;EXEC", single, single)).isFalse();
+  }
+
+  @Test
+  void transactionsAndScriptsCountTheirOwnKeysAndThoseOfOtherNodes() throws IOException {
+    String script = "EVAL \"return redis.call('DBSIZE')\" 0";
+    for (int i = 0; i < 12; i++) {
+      assertThat(
+              cluster
+                  .get(i % 3)
+                  .send("SELECT 5", "MULTI", "SET k" + i + " v", "DBSIZE", "EXEC", script))
+          .endsWith(":%d\n:%<d\n+OK".formatted(i + 1));
     }
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.linearizability.Model;
+import dev.rondo.cluster.network.transport.ForwardMessages.ForwardBatch;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.server.command.Bytes;
@@ -128,6 +129,22 @@ final class MessageSimulationTest {
       assertThat(cluster.ask(cluster.member(0), "PUBLISH news later").text()).isEqualTo("1");
       assertThat(again.received()).containsExactly("later");
       assertThat(again.closings).isZero();
+    });
+  }
+
+  @Test
+  void aLiveNodeThatDoesNotAnswerDelaysOnlyOnePublish() {
+    onThreeNodes(cluster -> {
+      SimMember silent = cluster.member(1);
+      Subscriber subscriber = new Subscriber(cluster, silent, "SUBSCRIBE news");
+      cluster.network.drop(
+          (_, to, message) -> message instanceof ForwardBatch && to.id().equals(silent.id()));
+
+      assertThat(SimClient.await(cluster, cluster.member(0), "PUBLISH news m0").millis())
+          .isLessThan(2100);
+      assertThat(SimClient.await(cluster, cluster.member(0), "PUBLISH news m1").millis())
+          .isLessThan(10);
+      assertThat(subscriber.received()).isEmpty();
     });
   }
 

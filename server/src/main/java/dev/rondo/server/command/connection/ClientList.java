@@ -81,16 +81,18 @@ final class ClientList {
     } else {
       call.transact(
           List.copyOf(keys),
-          view -> touched(watching, view),
+          view -> touched(watching, keys, view),
           (touched, out) -> out.verbatim("txt", lines(shown, touched) + ofOtherNodes));
     }
   }
 
-  /** The clients that watch a key which has changed. */
-  private static Set<Session> touched(Map<Session, WatchedKeys> watching, Transaction.View view) {
+  /** The clients that watch one of some keys which has changed; they may watch more by now. */
+  private static Set<Session> touched(
+      Map<Session, WatchedKeys> watching, Set<Key> keys, Transaction.View view) {
     Set<Session> touched = new HashSet<>();
     watching.forEach((session, watched) -> {
-      if (watched.keys().stream().anyMatch(key -> watched.isTouched(key, view))) {
+      if (watched.keys().stream()
+          .anyMatch(key -> keys.contains(key) && watched.isTouched(key, view))) {
         touched.add(session);
       }
     });

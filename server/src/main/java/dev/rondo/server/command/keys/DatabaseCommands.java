@@ -10,6 +10,7 @@ import static dev.rondo.server.command.table.CommandGroup.SERVER;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.table.CommandFlag;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.storage.Done;
@@ -27,7 +28,7 @@ final class DatabaseCommands {
   List<CommandSpec> rows() {
     return List.of(
         CommandSpec.named("dbsize", 1, SERVER, DatabaseCommands::size)
-            .flags(READONLY, FAST)
+            .flags(CommandFlag.COUNTS_KEYS, READONLY, FAST)
             .categories("keyspace")
             .tips("request_policy:all_shards", "response_policy:agg_sum")
             .since("1.0.0")

@@ -133,6 +133,7 @@ final class ScriptCommands implements ScriptHost, AutoCloseable {
         || !command.hasArity()
         || spec.is(CommandFlag.PUBSUB)
         || spec.is(CommandFlag.WHOLE_KEYSPACE)
+        || spec.is(CommandFlag.COUNTS_KEYS)
         || spec.is(CommandFlag.MAY_TAKE_LONG)
         || (spec.hasKeys()
             && command.keys(session.database()).size() > 1

@@ -37,6 +37,10 @@ public enum CommandFlag {
   ENDS_TRANSACTION(false),
   /** Works on more than the keys it names, so that EXEC has to lock all keys while it runs. */
   WHOLE_KEYSPACE(false),
+  /**
+   * Counts all keys. A transaction runs as for {@link #WHOLE_KEYSPACE}, but may keep to one slot.
+   */
+  COUNTS_KEYS(false),
 
   /**
    * Describes the connections of a node, so it runs there even in a forwarded EXEC: CLIENT LIST.

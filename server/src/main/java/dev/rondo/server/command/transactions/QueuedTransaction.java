@@ -64,6 +64,7 @@ public final class QueuedTransaction {
     public boolean usesData() {
       return denial == null
           && (!spec().keyPositions(command.arguments()).isEmpty()
+              || command.is(CommandFlag.COUNTS_KEYS)
               || (command.is(CommandFlag.WHOLE_KEYSPACE)
                   && !command.is(CommandFlag.ABOUT_CONNECTIONS)));
     }
@@ -310,7 +311,7 @@ public final class QueuedTransaction {
       Consistency consistency,
       long maxReplyBytes,
       Completion<Optional<Replies>> done) {
-    boolean usesAllKeys = has(CommandFlag.WHOLE_KEYSPACE);
+    boolean usesAllKeys = has(CommandFlag.WHOLE_KEYSPACE) || has(CommandFlag.COUNTS_KEYS);
     TransactionRunner runner =
         runsScripts() || (usesAllKeys && !keyspace.canLockAll())
             ? context.table().transactionRunner()

@@ -149,7 +149,7 @@ final class ClusterBroadcast implements Broadcast, RemoteSubscribers {
           && peers.state().has(Feature.MESSAGE_STREAMS)
           && held.forMessageTo(node).passes(channel)) {
         IntConsumer part = sum.part();
-        ask(
+        peers.ask(
             node,
             new ForwardRequest.Receivers(kind, channel),
             ForwardReplyCodec::decodeNumber,

@@ -37,6 +37,10 @@ final class MessageStream {
   static final long REST_MILLIS = 1000;
 
   private static final Batcher.Limits BATCH = new Batcher.Limits(5000, 1 << 20);
+
+  /** One batch per round trip must carry what a node publishes, also across a WAN. */
+  private static final Batcher.Limits FAR_BATCH = new Batcher.Limits(50_000, 8 << 20);
+
   private static final long RETRY_MILLIS = 50;
 
   /** The memory of a message beside its channel and contents. */
@@ -85,6 +89,13 @@ final class MessageStream {
   @GuardedBy("this")
   private boolean hasRestTimer;
 
+  @GuardedBy("this")
+  private boolean hasWaitTimer;
+
+  /** Whether a waiter has timed out since the last confirmation, so that no further one waits. */
+  @GuardedBy("this")
+  private boolean isSilent;
+
   /** The dropped messages that no confirmed batch has reported; null for none. */
   @GuardedBy("this")
   private @Nullable DroppedMessages dropped;
@@ -106,12 +117,11 @@ final class MessageStream {
    *     nobody waits
    */
   void add(Message message, @Nullable IntConsumer receivers) {
-    Queued queued = new Queued(message, peers.nanoTime(), receivers != null);
+    boolean isAwaited;
     boolean wasBusy;
     synchronized (this) {
-      if (receivers != null) {
-        waiters.add(new Waiter(next, queued.addedNanos(), receivers));
-      }
+      isAwaited = receivers != null && await(next, receivers);
+      Queued queued = new Queued(message, peers.nanoTime(), isAwaited);
       next++;
       queue.add(queued);
       count(queued, 1);
@@ -124,17 +134,64 @@ final class MessageStream {
     if (!wasBusy) {
       send();
     }
+    if (isAwaited) {
+      checkWaitersLater();
+    } else if (receivers != null) {
+      receivers.accept(0);
+    }
+  }
+
+  /** Adds a waiter, unless the node is silent. */
+  @GuardedBy("this")
+  private boolean await(long number, IntConsumer receivers) {
+    if (isSilent) {
+      return false;
+    }
+    waiters.add(new Waiter(number, peers.nanoTime(), receivers));
+    return true;
+  }
+
+  private void checkWaitersLater() {
+    synchronized (this) {
+      if (hasWaitTimer || waiters.isEmpty()) {
+        return;
+      }
+      hasWaitTimer = true;
+    }
+    peers.after(RETRY_MILLIS, this::checkWaiters);
+  }
+
+  /** Ends the waits for a node that is suspected, or has not answered in the time of a request. */
+  private void checkWaiters() {
+    boolean isLive = peers.state().isLive(node);
+    List<Waiter> released = List.of();
+    synchronized (this) {
+      Waiter oldest = waiters.peek();
+      if (oldest != null
+          && (!isLive
+              || millisBetween(oldest.sinceNanos(), peers.nanoTime())
+                  >= peers.settings().requestTimeoutMillis())) {
+        isSilent = isLive;
+        released = List.copyOf(waiters);
+        waiters.clear();
+      }
+      hasWaitTimer = false;
+    }
+    checkWaitersLater();
+    released.forEach(waiter -> waiter.receivers().accept(0));
   }
 
   /** Runs a task when the node has confirmed the messages until now, or stays silent. */
   void whenConfirmed(Runnable task) {
+    boolean isAwaited;
     synchronized (this) {
-      if (isBusy) {
-        waiters.add(new Waiter(next - 1, peers.nanoTime(), _ -> task.run()));
-        return;
-      }
+      isAwaited = isBusy && await(next - 1, _ -> task.run());
     }
-    task.run();
+    if (isAwaited) {
+      checkWaitersLater();
+    } else {
+      task.run();
+    }
   }
 
   /** Tells the receiver at once that nothing is outstanding, and runs a task when it knows. */
@@ -200,12 +257,13 @@ final class MessageStream {
       pause();
       return;
     }
+    Batcher.Limits limits = peers.state().isNear(node) ? BATCH : FAR_BATCH;
     List<Queued> batch = new ArrayList<>();
     long first;
     DroppedMessages reported;
     synchronized (this) {
       first = next - queue.size();
-      for (long bytes = 0; !queue.isEmpty() && BATCH.allow(batch.size() + 1, bytes); ) {
+      for (long bytes = 0; !queue.isEmpty() && limits.allow(batch.size() + 1, bytes); ) {
         batch.add(takeOldest());
         bytes += batch.getLast().bytes();
       }
@@ -229,6 +287,7 @@ final class MessageStream {
       hasMore = !queue.isEmpty() || dropped != null;
       isBusy = hasMore;
       isOpen = !counts.isEmpty();
+      isSilent = false;
     }
     if (hasMore) {
       send();
@@ -260,20 +319,12 @@ final class MessageStream {
 
   /** Gives up what is too old, and tries again unless the node has left the cluster. */
   private void pause() {
-    boolean isLive = peers.state().isLive(node);
     long now = peers.nanoTime();
-    long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(peers.settings().requestTimeoutMillis());
-    List<Waiter> released = new ArrayList<>();
     synchronized (this) {
-      while (!waiters.isEmpty()
-          && (!isLive || now - waiters.element().sinceNanos() >= timeoutNanos)) {
-        released.add(waiters.remove());
-      }
       while (!queue.isEmpty() && millisBetween(queue.element().addedNanos(), now) > BRIDGE_MILLIS) {
         dropOldest();
       }
     }
-    released.forEach(waiter -> waiter.receivers().accept(0));
     if (!isClosed) {
       peers.after(RETRY_MILLIS, this::send);
     }

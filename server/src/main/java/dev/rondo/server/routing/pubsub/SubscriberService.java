@@ -54,8 +54,14 @@ public final class SubscriberService {
     table
         .on(
             ForwardRequest.Messages.class,
-            (_, batch, done) -> done.success(ForwardReplyCodec.receivers(receiver.receive(batch))))
-        .number(ForwardRequest.Receivers.class, m -> subscriptions.receivers(m.kind(), m.channel()))
+            (_, batch, done) ->
+                done.successWithoutCommit(ForwardReplyCodec.receivers(receiver.receive(batch))))
+        .on(
+            ForwardRequest.Receivers.class,
+            (_, asked, done) ->
+                done.successWithoutCommit(
+                    ForwardReplyCodec.number(
+                        subscriptions.receivers(asked.kind(), asked.channel()))))
         .notice(Publish.class, m -> subscriptions.publish(m.kind(), m.channel(), m.message()))
         .notice(Events.class, m -> m.notifications().forEach(e -> e.publish(subscriptions)))
         .on(
