@@ -66,10 +66,17 @@ class FunctionTest extends JedisTestCase {
         }
         each.assertThat(client.call(command).encode())
             .as(entries.get(i))
-            .isEqualTo(Transcript.unescape(entries.get(i + 1)));
+            .isEqualTo(withValkeysGlobal(Transcript.unescape(entries.get(i + 1))));
       }
     }
     each.assertAll();
+  }
+
+  /** Rondo's list of globals also has {@code server}, as Valkey's has. */
+  private String withValkeysGlobal(String recorded) {
+    return !isRedis() && recorded.startsWith("*32\r\n$2\r\n_G\r\n")
+        ? recorded.replace("*32", "*33").replace("select\r\n", "select\r\n$6\r\nserver\r\n")
+        : recorded;
   }
 
   @Test

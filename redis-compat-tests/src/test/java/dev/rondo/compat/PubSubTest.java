@@ -35,8 +35,7 @@ class PubSubTest extends AgainstEachServer {
       resp3.call("HELLO", "3");
       assertThat(resp3.call("SSUBSCRIBE", "news").encode())
           .isEqualTo(">3\r\n$10\r\nssubscribe\r\n$4\r\nnews\r\n:1\r\n");
-      long receivers = publisher.call("PUBLISH", "news", "hello").integer();
-      assertThat(receivers).isEqualTo(isCluster() ? 0 : 2);
+      assertThat(publisher.call("PUBLISH", "news", "hello").integer()).isEqualTo(2);
       assertThat(subscriber.read().encode())
           .isEqualTo("*3\r\n$7\r\nmessage\r\n$4\r\nnews\r\n$5\r\nhello\r\n");
       assertThat(subscriber.read().encode())

@@ -69,7 +69,11 @@ public abstract class AgainstEachServer {
 
   /** Skips a test of something in which Rondo does more than Redis. */
   protected final void skipOnRedis(String reason) {
-    Assumptions.assumeFalse(pairing != null && pairing.server() == ServerKind.REDIS, reason);
+    Assumptions.assumeFalse(isRedis(), reason);
+  }
+
+  protected final boolean isRedis() {
+    return pairing != null && pairing.server() == ServerKind.REDIS;
   }
 
   /** Whether this run is against a cluster of Rondo. */
