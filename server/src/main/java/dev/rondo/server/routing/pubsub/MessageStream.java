@@ -158,7 +158,14 @@ final class MessageStream {
       }
       hasWaitTimer = true;
     }
-    peers.after(RETRY_MILLIS, this::checkWaiters);
+    peers.after(
+        RETRY_MILLIS,
+        () -> {
+          synchronized (this) {
+            hasWaitTimer = false;
+          }
+          checkWaiters();
+        });
   }
 
   /** Ends the waits for a node that is suspected, or has not answered in the time of a request. */
@@ -175,7 +182,6 @@ final class MessageStream {
         released = List.copyOf(waiters);
         waiters.clear();
       }
-      hasWaitTimer = false;
     }
     checkWaitersLater();
     released.forEach(waiter -> waiter.receivers().accept(0));
@@ -319,6 +325,7 @@ final class MessageStream {
 
   /** Gives up what is too old, and tries again unless the node has left the cluster. */
   private void pause() {
+    checkWaiters();
     long now = peers.nanoTime();
     synchronized (this) {
       while (!queue.isEmpty() && millisBetween(queue.element().addedNanos(), now) > BRIDGE_MILLIS) {
