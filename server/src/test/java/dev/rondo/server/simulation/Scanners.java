@@ -51,8 +51,8 @@ final class Scanners {
       return;
     }
     Consumer<Exchange> mayList =
-        _ -> {
-          if (client.random().nextInt(6) == 0) {
+        write -> {
+          if (write.isDone() && client.random().nextInt(6) == 0) {
             list();
           }
         };

@@ -188,17 +188,11 @@ public final class CommandTable {
 
   /** The command behind a prefix such as AT; the request itself if it has none. */
   public Command unwrapped(Command request) {
-    Command inner = request;
-    // AT and THISNODE may each stand before a command once
-    for (int prefixes = 0; prefixes < 2; prefixes++) {
-      byte[][] arguments = inner.arguments();
-      int at = inner.spec().wrappedAt(arguments);
-      if (at == 0 || at == arguments.length) {
-        break;
-      }
-      inner = command(Arrays.copyOfRange(arguments, at, arguments.length));
-    }
-    return inner;
+    byte[][] arguments = request.arguments();
+    int at = request.spec().wrappedAt(arguments);
+    return at == 0 || at == arguments.length
+        ? request
+        : command(Arrays.copyOfRange(arguments, at, arguments.length));
   }
 
   /** The commands that a request runs: for EXEC the queued ones, otherwise its own. */

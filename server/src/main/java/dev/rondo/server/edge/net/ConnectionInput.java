@@ -10,6 +10,7 @@ import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.StreamTarget;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
+import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.config.consistency.ConsistencyChoice;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Session.ReplyMode;
@@ -411,7 +412,9 @@ final class ConnectionInput implements RequestSink {
     PendingReply(Command command, long arrivedNanos) {
       this.arrivedNanos = arrivedNanos;
       this.command = command;
-      this.running = context.dispatcher().table().unwrapped(command);
+      // AT and THISNODE may both stand before a command
+      CommandTable table = context.dispatcher().table();
+      this.running = table.unwrapped(table.unwrapped(command));
     }
 
     @Override
