@@ -204,16 +204,22 @@ public final class HintLog implements HintStore {
     }
   }
 
+  /**
+   * Each removal leaves a range tombstone. Stepping over those of all earlier chunks, or of the
+   * next target, would make the delivery of a log quadratic.
+   */
   private List<Hint> read(long target, long afterSequence, int maxHints, int maxBytes) {
     meta.writeHints();
+    long after = Math.max(afterSequence, of(target).removedUpTo());
     List<Hint> hints =
-        afterSequence == Long.MAX_VALUE
+        after == Long.MAX_VALUE
             ? List.of()
             : table.walkOnce(
                 Family.HINTS,
+                HintCodec.encodeKey(target, Long.MAX_VALUE),
                 rows -> {
-                  rows.seek(HintCodec.encodeKey(target, afterSequence + 1));
-                  return collect(rows, target, maxHints, maxBytes);
+                  rows.seek(HintCodec.encodeKey(target, after + 1));
+                  return collect(rows, maxHints, maxBytes);
                 });
     if (!hints.isEmpty()) {
       of(target).handedOut(hints.getLast().sequence());
@@ -221,14 +227,11 @@ public final class HintLog implements HintStore {
     return hints;
   }
 
-  private static List<Hint> collect(Table.Cursor rows, long target, int maxHints, int maxBytes) {
+  private static List<Hint> collect(Table.Cursor rows, int maxHints, int maxBytes) {
     List<Hint> hints = new ArrayList<>();
     long bytes = 0;
     for (; rows.isValid() && hints.size() < maxHints; rows.next()) {
       byte[] key = rows.key();
-      if (HintCodec.target(key) != target) {
-        break;
-      }
       byte[] value = rows.value();
       bytes += key.length + value.length;
       if (bytes > maxBytes && !hints.isEmpty()) {

@@ -46,6 +46,9 @@ final class TargetHints {
   private long nextSequence;
 
   @GuardedBy("this")
+  private long removedUpTo;
+
+  @GuardedBy("this")
   private long dropped;
 
   @GuardedBy("this")
@@ -119,6 +122,7 @@ final class TargetHints {
     }
     long last = Math.min(sequence, counts.last());
     if (append(new BatchOperation.RemoveHints(target, counts.first(), last))) {
+      removedUpTo = last;
       counts.removeUpTo(last);
       recent.forgetUpTo(last);
       if (counts.count() == 0) {
@@ -163,9 +167,15 @@ final class TargetHints {
 
   /** Forgets the hints; those on the disk will be found again. */
   synchronized void forget() {
+    removedUpTo = 0;
     counts.clear();
     recent.clear();
     slots.clear();
+  }
+
+  /** The sequence of the last hint that was removed since the start; 0 for none. */
+  synchronized long removedUpTo() {
+    return removedUpTo;
   }
 
   synchronized long count() {

@@ -134,7 +134,12 @@ public interface Table extends AutoCloseable {
 
   /** As {@link #walk}, for rows that will not be read again soon. */
   default <T> T walkOnce(Family family, Function<Cursor, T> work) {
-    return walk(cursor(family, null, true), work);
+    return walkOnce(family, null, work);
+  }
+
+  /** As {@link #walk}, with an upper bound, for rows that will not be read again soon. */
+  default <T> T walkOnce(Family family, byte @Nullable [] end, Function<Cursor, T> work) {
+    return walk(cursor(family, end, true), work);
   }
 
   /** As {@link #walk}, with an upper bound. */

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,9 @@ final class ControlledTable implements Table {
 
   /** Receives the key of each row that was read alone. */
   volatile Consumer<byte[]> afterRowRead = _ -> {};
+
+  /** Receives the key from which hints are read, and the cursor's upper bound. */
+  volatile BiConsumer<byte[], byte @Nullable []> beforeHintSeek = (_, _) -> {};
 
   ControlledTable(Table inner) {
     this.inner = inner;
@@ -124,7 +128,64 @@ final class ControlledTable implements Table {
   @Override
   public Cursor cursor(Family family, byte @Nullable [] end, boolean isOnce) {
     rowCursors.add(family == Family.ROWS ? 1 : 0);
-    return inner.cursor(family, end, isOnce);
+    Cursor rows = inner.cursor(family, end, isOnce);
+    return family == Family.HINTS ? new HintCursor(rows, end) : rows;
+  }
+
+  private final class HintCursor implements Cursor {
+    private final Cursor rows;
+    private final byte @Nullable [] end;
+
+    HintCursor(Cursor rows, byte @Nullable [] end) {
+      this.rows = rows;
+      this.end = end;
+    }
+
+    @Override
+    public void seek(byte[] key) {
+      beforeHintSeek.accept(key, end);
+      rows.seek(key);
+    }
+
+    @Override
+    public void seekToFirst() {
+      rows.seekToFirst();
+    }
+
+    @Override
+    public void next() {
+      rows.next();
+    }
+
+    @Override
+    public boolean isValid() {
+      return rows.isValid();
+    }
+
+    @Override
+    public byte[] key() {
+      return rows.key();
+    }
+
+    @Override
+    public byte[] value() {
+      return rows.value();
+    }
+
+    @Override
+    public int value(byte[] into) {
+      return rows.value(into);
+    }
+
+    @Override
+    public void check() {
+      rows.check();
+    }
+
+    @Override
+    public void close() {
+      rows.close();
+    }
   }
 
   @Override

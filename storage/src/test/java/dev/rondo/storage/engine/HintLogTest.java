@@ -17,6 +17,8 @@ import dev.rondo.storage.store.HintLimits;
 import dev.rondo.storage.store.StoreSettings;
 import dev.rondo.storage.store.StoreSettings.Fsync;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -98,6 +100,23 @@ class HintLogTest {
     assertThat(hints.next(TestHints.last(hints.all()), 100, 1000)).isEmpty();
     assertThatThrownBy(() -> hints.next(0, 0, 1)).isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> hints.next(-1, 1, 1)).isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void readingAChunkStepsOverNoRemovedHintsAndNoOtherTarget() {
+    hints.add("removed");
+    hints.add("kept");
+    List<Hint> both = hints.all();
+    hints.remove(both.getFirst().sequence());
+    List<byte[]> bounds = new ArrayList<>();
+    store.table().beforeHintSeek = (from, end) -> Collections.addAll(bounds, from, end);
+
+    assertThat(hints.next(0, 10, 1000)).extracting(TestHints::text).containsExactly("kept");
+
+    assertThat(bounds)
+        .containsExactly(
+            HintCodec.encodeKey(TestHints.TARGET, TestHints.last(both)),
+            HintCodec.encodeKey(TestHints.TARGET, Long.MAX_VALUE));
   }
 
   @Test
