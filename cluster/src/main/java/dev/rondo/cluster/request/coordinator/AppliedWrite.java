@@ -14,6 +14,7 @@ import dev.rondo.cluster.network.peer.SlotLeases.Lease;
 import dev.rondo.cluster.network.transport.KeyedRow;
 import dev.rondo.cluster.network.transport.WriteMessages;
 import dev.rondo.storage.Completion;
+import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.EntryDeltaCodec;
 import java.util.List;
 import java.util.Objects;
@@ -41,6 +42,8 @@ record AppliedWrite<T extends @Nullable Object>(
   static final String NO_MAJORITY =
       "most replicas cannot be reached; the write may have been applied";
 
+  private static final Completion<Done> NO_CLIENT = Completions.always(() -> {});
+
   /**
    * A record, and those of its rows that have one placement. Each replica receives the whole
    * record; fallback nodes and hints take the rows one by one.
@@ -66,6 +69,11 @@ record AppliedWrite<T extends @Nullable Object>(
 
   AppliedWrite<T> carrying(EarlyReply reply) {
     return new AppliedWrite<>(part, request, lease, isLeased, open, result, reply, done);
+  }
+
+  /** Returns what the delivery still needs of a write that has been answered. */
+  AppliedWrite<Done> withoutClient() {
+    return new AppliedWrite<>(part, request, lease, isLeased, open, Done.DONE, null, NO_CLIENT);
   }
 
   /** Returns the slot of the first row, or a slot of the request if the write has no rows. */

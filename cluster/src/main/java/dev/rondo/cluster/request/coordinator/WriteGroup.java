@@ -44,10 +44,7 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
   private final PendingWrites.PendingWrite delivery;
   private final Exports.@Nullable Watch watch;
 
-  /** The first write. Failure handling uses only this one, because a group is split before that. */
-  private final AppliedWrite<?> first;
-
-  // Filled by one thread, before the start.
+  // Filled by one thread, before the start. A thread may see a write with or without its client.
   private final List<AppliedWrite<?>> writes = new ArrayList<>();
   private final RecordRun records;
 
@@ -77,16 +74,20 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
     this.requirement = requirement;
     this.delivery = delivery;
     this.watch = watch;
-    this.first = first;
     this.records = new RecordRun(epoch, first.request().deadlineNanos(), first.item(node.state));
     this.progress = new WriteProgress(node.state, placement, requirement, this);
     writes.add(first);
   }
 
+  /** The first write. Failure handling uses only this one, because a group is split before that. */
+  private AppliedWrite<?> first() {
+    return writes.getFirst();
+  }
+
   /** Adds a write with the same placement, unless it needs a group of its own. */
   boolean tryAdd(AppliedWrite<?> write, long epoch) {
     boolean fits =
-        write.level().equals(first.level())
+        write.level().equals(first().level())
             && records.tryAdd(epoch, write.request().deadlineNanos(), write.item(node.state));
     if (fits) {
       writes.add(write);
@@ -249,32 +250,32 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
 
   @Override
   public int slot() {
-    return first.slot();
+    return first().slot();
   }
 
   @Override
   public boolean hasLease() {
-    return first.lease() != null;
+    return first().lease() != null;
   }
 
   @Override
   public boolean isLeased() {
-    return first.isLeased();
+    return first().isLeased();
   }
 
   @Override
   public long leaseNumber() {
-    return first.leaseNumber(node.state);
+    return first().leaseNumber(node.state);
   }
 
   @Override
   public boolean hasDelta() {
-    return first.part().hasDelta();
+    return first().part().hasDelta();
   }
 
   @Override
   public boolean allowsFallbacks() {
-    return first.isSloppy() && node.availability.allowsFallbacks(first.level());
+    return first().isSloppy() && node.availability.allowsFallbacks(first().level());
   }
 
   @Override
@@ -287,12 +288,12 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
    */
   @Override
   public OptionalLong renewedLease() {
-    Lease made = first.lease();
+    Lease made = first().lease();
     if (made == null) {
       return OptionalLong.empty();
     }
-    Lease oldest = node.leases.renewed(first.slot(), made);
-    for (KeyedRow row : first.part().rows()) {
+    Lease oldest = node.leases.renewed(first().slot(), made);
+    for (KeyedRow row : first().part().rows()) {
       Lease held = node.leases.renewed(row.key().slot(), made);
       if (held == null || oldest == null) {
         return OptionalLong.empty();
@@ -307,7 +308,7 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
   @Override
   public void send(NodeId target, long leaseNumber) {
     Destination to = new Destination(target, null, leaseNumber, records.deadlineNanos());
-    node.client.write(to, first.part().toSend(), result -> answered(target, result));
+    node.client.write(to, first().part().toSend(), result -> answered(target, result));
   }
 
   /** Sends whole entries, because a fallback node has no copy to which it could apply a delta. */
@@ -315,9 +316,10 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
   public void sendToFallback(NodeId fallback, NodeId replica) {
     node.fallbackWrites.increment();
     Destination to =
-        new Destination(fallback, replica, first.leaseNumber(node.state), records.deadlineNanos());
+        new Destination(
+            fallback, replica, first().leaseNumber(node.state), records.deadlineNanos());
     AllOf.each(
-        first.part().rows(),
+        first().part().rows(),
         (row, sent) -> {
           if (EntryDeltaCodec.isDelta(row.bytes())) {
             node.client.writeOwn(to, row.key(), ReplicaAck.to(sent));
@@ -347,11 +349,11 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
   private boolean keepHints(NodeId target) {
     boolean isHere = placement.contains(node.state.self());
     boolean areKept = true;
-    for (KeyedRow row : first.part().rows()) {
+    for (KeyedRow row : first().part().rows()) {
       areKept &=
           (isHere
                   || (!EntryDeltaCodec.isDelta(row.bytes())
-                      && first.part().dependencies().areConfirmed()))
+                      && first().part().dependencies().areConfirmed()))
               && node.hints.add(target, row.key(), isHere ? null : row.bytes());
     }
     return areKept;
@@ -381,11 +383,23 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
         writes.get(write).fail("another node took over the write's slot; it may have been applied");
       }
     }
+    forgetClients();
+  }
+
+  /**
+   * The last replica may take seconds, for example after its restart. The requests and replies of
+   * all writes in that time would be promoted to the old generation, until a full collection
+   * stopped this node.
+   */
+  private void forgetClients() {
+    for (int write = 0; write < writes.size(); write++) {
+      writes.set(write, writes.get(write).withoutClient());
+    }
   }
 
   @Override
   public void rewrite() {
-    first
+    first()
         .weakRewrite(node.state)
         .ifPresentOrElse(node.rewrite, () -> fail(AppliedWrite.NO_MAJORITY));
   }
@@ -401,7 +415,7 @@ final class WriteGroup implements Outgoing, WriteProgress.Facts, WriteProgress.A
     if (watch == null || missed.isEmpty()) {
       endDelivery();
     } else {
-      watch.missed(first.part().record(), missed, delivery::end);
+      watch.missed(first().part().record(), missed, delivery::end);
       watch.end();
     }
   }

@@ -13,7 +13,9 @@ import dev.rondo.cluster.network.peer.SlotLeases;
 import dev.rondo.cluster.network.transport.Message.Status;
 import dev.rondo.cluster.network.transport.SteppedIterations;
 import dev.rondo.cluster.request.quorum.ReplicaAvailability;
+import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;
+import java.lang.ref.WeakReference;
 import java.lang.reflect.InvocationHandler;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +33,7 @@ final class WriteGroupTest {
 
   private final SteppedIterations loop = new SteppedIterations();
   private final List<String> answers = new ArrayList<>();
+  private final List<WeakReference<Completion<String>>> clients = new ArrayList<>();
   private boolean isUpToDate = true;
   private TestPeers peers;
   private Replication replication;
@@ -81,6 +84,8 @@ final class WriteGroupTest {
     WriteRecord record =
         WriteRecord.of(
             replication.rowOf(key, TestPeers.written(TestPeers.SELF.actor(), 1, "v"), null));
+    Completion<String> client = Completions.of(answers::add, _ -> answers.add(name + " failed"));
+    clients.add(new WeakReference<>(client));
     replication.replicate(
         new AppliedWrite<String>(
             AppliedWrite.Part.all(record),
@@ -90,7 +95,7 @@ final class WriteGroupTest {
             UnconfirmedKeys.UNTRACKED,
             name,
             null,
-            Completions.of(answers::add, _ -> answers.add(name + " failed"))),
+            client),
         peers.store.failedCommits());
   }
 
@@ -131,6 +136,16 @@ final class WriteGroupTest {
     peers.answerWrite(peers.sent.getFirst(), Status.OK);
 
     assertThat(answers).containsExactly("held", "lost failed");
+  }
+
+  @Test
+  void answeredWritesThatWaitForTheLastReplicaKeepNothingOfTheirClients() {
+    peers.answerWrite(peers.sent.getFirst(), Status.OK);
+
+    System.gc();
+
+    assertThat(replication.isDeliveredBefore(Long.MAX_VALUE)).isFalse();
+    assertThat(clients).hasSize(2).allMatch(client -> client.refersTo(null));
   }
 
   @Test
