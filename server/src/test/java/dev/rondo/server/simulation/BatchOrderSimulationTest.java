@@ -4,6 +4,7 @@ import static dev.rondo.server.simulation.CommitScene.HOP_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.placement.lease.Leases;
 import dev.rondo.cluster.simulation.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,6 +91,23 @@ final class BatchOrderSimulationTest {
       assertThat(scene.reply(scene.c, "GET %s", counter)).isEqualTo("16");
       assertThat(nodes.stream().mapToLong(at -> at.node().keyspace().counts().conflicts()).sum())
           .isBetween(1L, 2L);
+    });
+  }
+
+  @Test
+  void stoppingNodeKeepsTheLeaseOfALockedKeyUntilItsCommandHasRun() {
+    CommitScene.scenes(scene -> {
+      Locked batch = Locked.in(scene);
+      scene.delay(scene.a, scene.b, 200);
+      Leases leases = scene.b.node().leases();
+
+      scene.b.node().announceStop();
+      scene.until("the return of the other leases", () -> leases.count() <= 1);
+
+      assertThat(batch.answers.getFirst()).isNotDone();
+      assertThat(leases.held(CommitScene.key(batch.data).slot())).isNotNull();
+      assertThat(batch.answers.stream().map(scene::await)).allMatch(Answer::isDone);
+      scene.until("the return of the last lease", () -> leases.count() == 0);
     });
   }
 
