@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.cluster.NodeId;
+import dev.rondo.cluster.membership.gossip.Leadership;
 import dev.rondo.cluster.membership.gossip.LeaseClaim.Role;
+import dev.rondo.cluster.membership.gossip.LeaseShare;
 import dev.rondo.cluster.membership.gossip.MembershipView;
 import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.simulation.Seeds;
@@ -108,7 +110,7 @@ final class LeaderSimulationTest {
       SimMember third = cluster.member((holders(cluster).getFirst() + 2) % 3);
       third.crash();
       busy.countedCommands = 4000;
-      assertThat(holdersDuring(cluster, 20)).hasSize(1);
+      assertThat(holdersDuring(cluster, 40)).hasSize(1);
 
       third.start();
       busy.countedCommands = 300;
@@ -131,28 +133,41 @@ final class LeaderSimulationTest {
   }
 
   @Test
-  void successorsRunTheLeadersCodeOnceUnderLoad() {
+  void onlyTheSuccessorRunsTheLeadersCodeAndOnlyOnce() {
     play(cluster -> {
       List<Integer> first = holders(cluster);
-      cluster.members.forEach(member -> member.countedCommands = 4000);
+      SimMember successor = successor(cluster);
+      cluster.members.forEach(member -> member.countedCommands = 8000);
 
-      assertThat(holdersDuring(cluster, 40)).startsWith(first).contains(SPREAD).endsWith(first);
-      assertThat(holdersDuring(cluster, 20)).hasSize(1);
+      List<List<Integer>> changes = holdersDuring(cluster, 90);
+
+      assertThat(changes).hasSize(3).startsWith(first).endsWith(first);
+      assertThat(changes.get(1)).hasSize(2).contains(cluster.members.indexOf(successor));
+      leader(cluster).crash();
+      assertThat(holdersDuring(cluster, 3)).endsWith(List.of(cluster.members.indexOf(successor)));
     });
   }
 
   @Test
-  void successorsTakeTheirSlotsInSteps() {
+  void successorTakesItsSlotsSlowly() {
     play(cluster -> {
-      SimMember successor = follower(cluster);
-      cluster.members.forEach(member -> member.countedCommands = 400);
-      cluster.simulation.runUntil(
-          "the training", Duration.ofSeconds(10), () -> successor.node().leases().count() > 0);
-      cluster.simulation.runFor(Duration.ofSeconds(2));
-      assertThat(successor.node().leases().count()).isLessThan(Slots.COUNT / 3 / 4);
+      SimMember successor = beginTraining(cluster);
+      cluster.simulation.runFor(Duration.ofSeconds(3));
+      int ofOneStep = successor.node().leases().count();
+      assertThat(ofOneStep).isLessThanOrEqualTo(Slots.COUNT / LeaseShare.STEPS);
 
-      cluster.simulation.runFor(Duration.ofSeconds(15));
-      assertThat(successor.node().leases().count()).isGreaterThanOrEqualTo(Slots.COUNT / 3);
+      cluster.simulation.runFor(Duration.ofSeconds(8));
+      assertThat(successor.node().leases().count()).isBetween(2 * ofOneStep, 4 * ofOneStep);
+    });
+  }
+
+  @Test
+  void noTrainingBeginsWhileAMachineIsHalfBusy() {
+    play(cluster -> {
+      cluster.members.forEach(member -> member.countedCommands = 400);
+      leader(cluster).cpu.foreignLoad = 0.6;
+
+      assertThat(holdersDuring(cluster, 45)).hasSize(1);
     });
   }
 
@@ -160,26 +175,42 @@ final class LeaderSimulationTest {
   void trainingEndsIfANodeStaysAway() {
     play(cluster -> {
       List<Integer> first = holders(cluster);
-      SimMember other = follower(cluster);
-      cluster.members.forEach(member -> member.countedCommands = 400);
-      assertThat(holdersDuring(cluster, 6)).endsWith(SPREAD);
+      SimMember leader = leader(cluster);
+      SimMember successor = beginTraining(cluster);
 
-      other.crash();
+      cluster.members.stream()
+          .filter(member -> member != leader && member != successor)
+          .forEach(SimMember::crash);
+
       assertThat(holdersDuring(cluster, 20).getLast()).hasSize(2);
       assertThat(holdersDuring(cluster, 15)).endsWith(first);
     });
   }
 
   @Test
-  void successorsThatHaveSeenOnlyAnImportAlsoRunReads() {
+  void successorThatHasSeenOnlyAnImportAlsoRunsReads() {
     play(cluster -> {
       List<Integer> first = holders(cluster);
-      cluster.members.forEach(member -> member.countedCommands = 8000);
-      assertThat(holdersDuring(cluster, 25)).contains(SPREAD).endsWith(first);
+      cluster.members.forEach(member -> member.countedCommands = 80_000);
+      assertThat(holdersDuring(cluster, 50)).hasSize(3).endsWith(first);
 
       cluster.members.forEach(member -> member.onlyReads = true);
-      assertThat(holdersDuring(cluster, 25)).contains(SPREAD).endsWith(first);
+      assertThat(holdersDuring(cluster, 80)).hasSize(3).endsWith(first);
     });
+  }
+
+  private static SimMember successor(SimCluster cluster) {
+    List<NodeId> all = cluster.members.stream().map(SimMember::id).toList();
+    NodeId id = Leadership.of(leader(cluster).node().members(), all).successor();
+    return cluster.members.stream().filter(each -> each.id().equals(id)).findAny().orElseThrow();
+  }
+
+  private static SimMember beginTraining(SimCluster cluster) {
+    SimMember successor = successor(cluster);
+    cluster.members.forEach(member -> member.countedCommands = 400);
+    cluster.simulation.runUntil(
+        "the training", Duration.ofSeconds(40), () -> successor.node().leases().count() > 0);
+    return successor;
   }
 
   @Test

@@ -18,12 +18,7 @@ public record Leadership(
 
   /** Chooses the leader among nodes that have every key. */
   public static Leadership of(MembershipView view, List<NodeId> nodes) {
-    NodeId leader =
-        nodes.stream()
-            .max(
-                Comparator.comparingInt((NodeId node) -> fitness(view, node))
-                    .thenComparing(byClaim(view)))
-            .orElse(null);
+    NodeId leader = fittest(view, nodes);
     boolean isGathered =
         leader != null
             && (claimOf(view, leader).role() == LeaseClaim.Role.EXCLUSIVE
@@ -31,6 +26,19 @@ public record Leadership(
                     .filter(node -> !node.equals(leader) && view.isLive(node))
                     .noneMatch(node -> claimOf(view, node).role().wantsOwnSlots()));
     return new Leadership(view, nodes, leader, isGathered);
+  }
+
+  /** The node that would lead if the leader failed; null if there is no other. */
+  public @Nullable NodeId successor() {
+    return fittest(view, Lists.filter(nodes, node -> !node.equals(leader)));
+  }
+
+  private static @Nullable NodeId fittest(MembershipView view, List<NodeId> nodes) {
+    return nodes.stream()
+        .max(
+            Comparator.comparingInt((NodeId node) -> fitness(view, node))
+                .thenComparing(byClaim(view)))
+        .orElse(null);
   }
 
   private static int fitness(MembershipView view, NodeId node) {

@@ -77,7 +77,10 @@ final class ClaimPolicy {
     followDirectClients(rate, live.stream().mapToLong(LeaseClaim::directCommands).sum());
     relieve(rate, ofLeader.capacity(), !leads && measured.capacity() == Capacity.SPARE);
     training.count(live, ownPart(leads, live.size(), leadership));
-    training.step(live, leads, mayMove && view.self().share().phase() != LeaseShare.Phase.SLOW);
+    training.step(
+        live,
+        self.equals(leadership.successor()),
+        mayMove && view.self().share().phase() != LeaseShare.Phase.SLOW);
     return measured.with(number, role(), steps());
   }
 

@@ -6,9 +6,10 @@ import dev.rondo.cluster.membership.gossip.LeaseShare;
 import java.util.List;
 
 /**
- * Decides how many of its slots a node takes from the leader, so that its JIT compiler sees the
- * code of a leaseholder before a failover does. It takes them in steps: all at once, the cold code
- * would cause the very backlog that it is to prevent. Not thread-safe.
+ * Decides how many of its slots the leader's successor takes, so that its JIT compiler sees the
+ * code of a leaseholder before a failover does. It takes them slowly, and only while all nodes have
+ * CPU time to spare. Otherwise the cold code causes the very backlog that it is to prevent, and the
+ * backlog lasts, because its batches span leaseholders. Not thread-safe.
  */
 final class SuccessorTraining {
   /** Below this rate of the whole cluster, cold code keeps up after a failover. */
@@ -17,12 +18,16 @@ final class SuccessorTraining {
   /** HotSpot optimizes a method after 5,000 to 15,000 calls, and a workload has several paths. */
   private static final int COMMANDS = 30_000;
 
+  /** The delay that a step causes takes two seconds to show in a node's capacity. */
+  private static final int WINDOWS_PER_STEP = 4 * DelayProbe.WINDOWS_PER_SECOND;
+
   private static final int STEPS_BACK = 2;
 
   /** Work on several slots costs more during a training, so one that does not advance ends. */
   private static final int MAX_STALLED_WINDOWS = 30 * DelayProbe.WINDOWS_PER_SECOND;
 
-  private final Persistence isNeeded = new Persistence(3 * DelayProbe.WINDOWS_PER_SECOND);
+  /** Long enough to wait out the pauses of a rolling restart, and a load that is barely light. */
+  private final Persistence mayBegin = new Persistence(30 * DelayProbe.WINDOWS_PER_SECOND);
 
   /** About how many commands this node has run as a leaseholder. */
   private double commands;
@@ -31,6 +36,7 @@ final class SuccessorTraining {
   private double reads;
 
   private int steps;
+  private int calmWindows;
   private int stalledWindows;
 
   /** Counts a window of the {@link DelayProbe}, in which this node has run a part of all work. */
@@ -42,18 +48,21 @@ final class SuccessorTraining {
   /**
    * Takes a step forward or back; called once in a window.
    *
+   * @param isNext whether this node would lead if the leader failed
    * @param mayMove whether leases can move cheaply
    */
-  void step(List<LeaseClaim> live, boolean leads, boolean mayMove) {
+  void step(List<LeaseClaim> live, boolean isNext, boolean mayMove) {
     long coldRate = commands < COMMANDS ? commandsOf(live) : reads < COMMANDS ? readsOf(live) : 0;
-    boolean isCold = !leads && coldRate >= (steps == 0 ? MIN_RATE : MIN_RATE / 2);
+    boolean isCold = isNext && coldRate >= (steps == 0 ? MIN_RATE : MIN_RATE / 2);
     boolean isPaused = !mayMove || commandsOf(live) < MIN_RATE / 2;
     boolean advances =
         isCold
             && !isPaused
-            && !Lists.any(live, each -> each.capacity() == LeaseClaim.Capacity.SATURATED);
+            && Lists.all(live, each -> each.capacity() == LeaseClaim.Capacity.SPARE);
     stalledWindows = advances ? 0 : Math.min(stalledWindows + 1, MAX_STALLED_WINDOWS);
-    if (isNeeded.hasLasted(advances && steps == 0) || (advances && steps > 0)) {
+    calmWindows = advances && steps > 0 ? calmWindows + 1 : 0;
+    if (mayBegin.hasLasted(advances && steps == 0) || calmWindows == WINDOWS_PER_STEP) {
+      calmWindows = 0;
       steps = Math.min(LeaseShare.STEPS, steps + 1);
     } else if ((!isCold && !isPaused) || stalledWindows == MAX_STALLED_WINDOWS) {
       steps = Math.max(0, steps - STEPS_BACK);
