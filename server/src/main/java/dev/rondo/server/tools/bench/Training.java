@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -112,10 +113,10 @@ public final class Training {
     }
   }
 
-  /** The recording node has half of the clients. */
+  /** The recording node has three times the clients of each other one, so that it leads. */
   private Routes routes() {
     List<ServerAddress> servers = new ArrayList<>(cluster.addresses);
-    servers.add(servers.get(RECORDER));
+    servers.addAll(Collections.nCopies(2, servers.get(RECORDER)));
     return Routes.plain(servers, CLIENTS);
   }
 }
