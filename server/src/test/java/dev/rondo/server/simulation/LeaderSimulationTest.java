@@ -172,6 +172,21 @@ final class LeaderSimulationTest {
   }
 
   @Test
+  void trainingEndsIfTheCalmNeverLastsForAStep() {
+    play(cluster -> {
+      SimMember leader = leader(cluster);
+      SimMember successor = beginTraining(cluster);
+
+      for (int second = 0; second < 35; second++) {
+        leader.cpu.foreignLoad = second % 3 == 0 ? 0.6 : 0;
+        cluster.simulation.runFor(Duration.ofSeconds(1));
+      }
+
+      assertThat(successor.node().leases().count()).isZero();
+    });
+  }
+
+  @Test
   void trainingEndsIfANodeStaysAway() {
     play(cluster -> {
       List<Integer> first = holders(cluster);

@@ -55,14 +55,15 @@ final class SuccessorTraining {
     long coldRate = commands < COMMANDS ? commandsOf(live) : reads < COMMANDS ? readsOf(live) : 0;
     boolean isCold = isNext && coldRate >= (steps == 0 ? MIN_RATE : MIN_RATE / 2);
     boolean isPaused = !mayMove || commandsOf(live) < MIN_RATE / 2;
-    boolean advances =
+    boolean isCalm =
         isCold
             && !isPaused
             && Lists.all(live, each -> each.capacity() == LeaseClaim.Capacity.SPARE);
-    stalledWindows = advances ? 0 : Math.min(stalledWindows + 1, MAX_STALLED_WINDOWS);
-    calmWindows = advances && steps > 0 ? calmWindows + 1 : 0;
-    if (mayBegin.hasLasted(advances && steps == 0) || calmWindows == WINDOWS_PER_STEP) {
+    stalledWindows = Math.min(stalledWindows + 1, MAX_STALLED_WINDOWS);
+    calmWindows = isCalm && steps > 0 ? calmWindows + 1 : 0;
+    if (mayBegin.hasLasted(isCalm && steps == 0) || calmWindows == WINDOWS_PER_STEP) {
       calmWindows = 0;
+      stalledWindows = 0;
       steps = Math.min(LeaseShare.STEPS, steps + 1);
     } else if ((!isCold && !isPaused) || stalledWindows == MAX_STALLED_WINDOWS) {
       steps = Math.max(0, steps - STEPS_BACK);
