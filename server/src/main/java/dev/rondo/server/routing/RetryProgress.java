@@ -2,6 +2,7 @@ package dev.rondo.server.routing;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.data.keyspace.LargeCommandException;
+import dev.rondo.cluster.data.keyspace.RetryGuard;
 import dev.rondo.cluster.request.forward.MovedException;
 import dev.rondo.cluster.request.forward.UnansweredException;
 import dev.rondo.server.command.replies.FailureKind;
@@ -177,7 +178,20 @@ record RetryProgress(
         ForwardRetries.pauseMillis(
             facts.settings(), cause, failures, elapsedMillis, facts::takeRetry);
     return new Decision(
-        pause.isPresent() ? new Step.Retry(pause.getAsLong()) : new Step.Fail(), this);
+        pause.isPresent()
+            ? new Step.Retry(Math.max(pause.getAsLong(), leastPauseMillis(cause)))
+            : new Step.Fail(),
+        this);
+  }
+
+  /**
+   * A lost attempt may still be on its way, and runs without its guard until it is late. After an
+   * earlier retry, it would undo the writes that have followed that retry.
+   */
+  private long leastPauseMillis(Throwable cause) {
+    return mayHaveRun && WriteOutcome.of(cause) == WriteOutcome.UNKNOWN
+        ? RetryGuard.LATE_MILLIS
+        : 0;
   }
 
   private RetryProgress retrying(long since, int failed, boolean isRedirected, int requeued) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.data.keyspace.LargeCommandException;
+import dev.rondo.cluster.data.keyspace.RetryGuard;
 import dev.rondo.cluster.request.forward.MovedException;
 import dev.rondo.cluster.request.forward.UnansweredException;
 import dev.rondo.server.command.CommandException;
@@ -91,7 +92,7 @@ final class RetryProgressTest implements RetryProgress.Facts {
   void lostWriteIsRetriedWithinTheBudgetAndThenEveryErrorIsATimeout() {
     budget = 1;
 
-    assertThat(failure(lost)).isEqualTo(new Step.Retry(10));
+    assertThat(failure(lost)).isEqualTo(new Step.Retry(RetryGuard.LATE_MILLIS));
     assertThat(failure(refused)).isEqualTo(new Step.Retry(10));
     assertThat(failure(lost)).isEqualTo(FAIL);
     assertThat(error(CommandException.wrongType())).isEqualTo(new Step.TimeOut(0));
