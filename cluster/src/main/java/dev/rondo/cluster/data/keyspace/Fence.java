@@ -2,7 +2,6 @@ package dev.rondo.cluster.data.keyspace;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.async.AllOf;
-import dev.rondo.cluster.network.transport.Kind;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import java.util.List;

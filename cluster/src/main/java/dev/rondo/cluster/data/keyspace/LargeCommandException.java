@@ -1,7 +1,6 @@
 package dev.rondo.cluster.data.keyspace;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.network.transport.Kind;
 
 /**
  * A request has done nothing, because a transaction with many keys has locked one of its keys. Such

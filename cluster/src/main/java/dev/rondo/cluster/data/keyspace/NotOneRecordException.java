@@ -1,7 +1,6 @@
 package dev.rondo.cluster.data.keyspace;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.network.transport.Kind;
 import dev.rondo.storage.key.Key;
 import java.util.List;
 

@@ -1,7 +1,6 @@
 package dev.rondo.cluster.data.keyspace;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.placement.ring.Plan.Kind;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;

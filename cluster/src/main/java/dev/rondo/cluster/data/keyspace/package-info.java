@@ -3,7 +3,7 @@
  * pure updates and transactions that change it, the locks and turns that these wait for, and the
  * consistency levels of a request.
  *
- * <p>In this module it may use {@code ring}.
+ * <p>In this module it may use no other sub-package.
  */
 @NullMarked
 package dev.rondo.cluster.data.keyspace;

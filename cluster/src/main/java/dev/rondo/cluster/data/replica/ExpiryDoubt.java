@@ -3,7 +3,6 @@ package dev.rondo.cluster.data.replica;
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.data.keyspace.Change;
 import dev.rondo.cluster.data.keyspace.Update;
-import dev.rondo.cluster.network.transport.Kind;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.HashFields;
 import dev.rondo.storage.entry.MapElements;

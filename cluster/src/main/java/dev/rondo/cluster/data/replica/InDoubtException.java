@@ -1,7 +1,6 @@
 package dev.rondo.cluster.data.replica;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.network.transport.Kind;
 
 /** A row was not read, because its atomic record is not confirmed. */
 public final class InDoubtException extends ClusterException {

@@ -9,7 +9,6 @@ import dev.rondo.cluster.data.replication.ReplicaClient;
 import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.network.peer.SlotLeases;
 import dev.rondo.cluster.network.transport.Message;
-import dev.rondo.cluster.placement.ring.Plan.Kind;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.entry.Entry;

@@ -5,7 +5,7 @@
  * ReadProgress} decides its steps; the operation holds the lock and sends the messages.
  *
  * <p>In this module it may use {@code keyspace}, {@code peer}, {@code quorum}, {@code replica},
- * {@code replication}, {@code ring} and {@code transport}.
+ * {@code replication} and {@code transport}.
  */
 @NullMarked
 package dev.rondo.cluster.request.read;
