@@ -52,6 +52,7 @@ final class ArchitectureTest {
   private static final String RESP = "dev.rondo.resp..";
   private static final String STORAGE = "dev.rondo.storage..";
   private static final String ROCKSDB = "dev.rondo.storage.table..";
+  private static final String CLUSTER_ROOT = "dev.rondo.cluster";
   private static final String CLUSTER = "dev.rondo.cluster..";
   private static final String TLS = "dev.rondo.server.edge.tls..";
   private static final String CLUSTER_NETTY = "dev.rondo.cluster.network.netty..";
@@ -87,6 +88,19 @@ final class ArchitectureTest {
           List.of("audit", "metadata"),
           List.of("redis", "json", "process"));
 
+  /** The cluster's layers, in the same form. */
+  private static final List<List<String>> CLUSTER_LAYERS =
+      List.of(
+          List.of("node"),
+          List.of("placement"),
+          List.of("region"),
+          List.of("request", "repair"),
+          List.of("time"),
+          List.of("data"),
+          List.of("membership", "ring"),
+          List.of("network"),
+          List.of("async", "upgrade"));
+
   @ArchTest
   static final ArchRule everyClassIsInAModule =
       classes().should().resideInAnyPackage(RESP, STORAGE, CLUSTER, SERVER);
@@ -106,22 +120,25 @@ final class ArchitectureTest {
 
   @ArchTest
   static void serverUsesOnlyLowerLayers(JavaClasses classes) {
-    Set<String> notBelow = new HashSet<>();
-    for (List<String> layer : SERVER_LAYERS) {
-      notBelow.addAll(layer);
-      for (String user : layer) {
-        Stream<String> others =
-            notBelow.stream().filter(other -> !other.equals(user)).map(ArchitectureTest::inServer);
-        // Main is above all layers.
-        String[] forbidden = Stream.concat(Stream.of(MAIN), others).toArray(String[]::new);
-        mayNotKnow(inServer(user), forbidden).check(classes);
-      }
-    }
-    assertThat(classes.getPackage(MAIN).getSubpackages())
-        .extracting(JavaPackage::getRelativeName)
-        .as("every package has a layer")
-        .containsExactlyInAnyOrderElementsOf(notBelow);
+    checkLayers(classes, MAIN, SERVER_LAYERS);
   }
+
+  @ArchTest
+  static final ArchRule mainIsAboveAllLayers =
+      noClasses().that().resideOutsideOfPackage(MAIN).should().dependOnClassesThat(areIn(MAIN));
+
+  @ArchTest
+  static void clusterUsesOnlyLowerLayers(JavaClasses classes) {
+    checkLayers(classes, CLUSTER_ROOT, CLUSTER_LAYERS);
+  }
+
+  @ArchTest
+  static final ArchRule clusterRootIsBelowAllLayers =
+      noClasses()
+          .that()
+          .resideInAPackage(CLUSTER_ROOT)
+          .should()
+          .dependOnClassesThat(areIn(CLUSTER).and(not(areIn(CLUSTER_ROOT))));
 
   /** The layers leave the packages within one group, such as {@code admin}, to this rule. */
   @ArchTest
@@ -159,7 +176,7 @@ final class ArchitectureTest {
           .should()
           .dependOnClassesThat(areIn("picocli..", "com.moilioncircle.."));
 
-  /** So nothing in the module uses {@code node}, which connects all its parts. */
+  /** The layers leave the packages within one folder, such as {@code request}, to this rule. */
   @ArchTest
   static final ArchRule clusterHasNoCycles =
       slices().matching("dev.rondo.cluster.(**)").should().beFreeOfCycles();
@@ -287,6 +304,27 @@ final class ArchitectureTest {
             .check(classes);
       }
     }
+  }
+
+  private static void checkLayers(JavaClasses classes, String root, List<List<String>> layers) {
+    Set<String> notBelow = new HashSet<>();
+    for (List<String> layer : layers) {
+      notBelow.addAll(layer);
+      for (String user : layer) {
+        String[] forbidden =
+            notBelow.stream()
+                .filter(other -> !other.equals(user))
+                .map(other -> root + "." + other + "..")
+                .toArray(String[]::new);
+        if (forbidden.length > 0) {
+          mayNotKnow(root + "." + user + "..", forbidden).check(classes);
+        }
+      }
+    }
+    assertThat(classes.getPackage(root).getSubpackages())
+        .extracting(JavaPackage::getRelativeName)
+        .as("every package has a layer")
+        .containsExactlyInAnyOrderElementsOf(notBelow);
   }
 
   private static List<JavaPackage> partsOf(JavaPackage module) {

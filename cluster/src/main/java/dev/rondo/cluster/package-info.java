@@ -1,12 +1,14 @@
 /**
  * Reads and writes keys, on one node or in a cluster. This package has only what all others of the
- * module share: node ids, failures and state files.
+ * module share: node ids, consistency levels, failures and state files.
  *
- * <p>The package {@code membership} knows the nodes, and {@code placement} their slots. A {@code
- * request} reads and writes {@code data} over the {@code network}. The package {@code repair}
- * brings replicas up to date, {@code region} connects data centres, and {@code time} compares
- * clocks. The package {@code upgrade} serves the previous release, and {@code node} connects all
- * parts.
+ * <p>Its packages are layers, which {@code docs/internals/ARCHITECTURE.md} lists. From the bottom:
+ * the {@code network} carries messages, {@code membership} knows the nodes, and the {@code ring}
+ * their slots. The package {@code data} has the copies of the keys, and {@code time} compares
+ * clocks. A {@code request} reads and writes the copies, {@code repair} brings them up to date, and
+ * {@code region} connects data centres. The package {@code placement} moves slots and leases
+ * between nodes, and {@code node} connects all parts. All may use {@code async}, and {@code
+ * upgrade}, which serves the previous release.
  *
  * <p>This module, except its package {@code network.netty}, has no thread, clock, socket, file or
  * randomness of its own: all are passed in, so that the same code runs in production and in the

@@ -1,6 +1,7 @@
 /**
  * Which nodes are in the cluster, and which of them are live: {@code gossip} spreads that and
- * detects failures, and {@code lifecycle} takes this node from its start to its shutdown.
+ * detects failures, and {@code relay} reaches a live member through a third one while the direct
+ * link is broken.
  */
 @NullMarked
 package dev.rondo.cluster.membership;

@@ -1,7 +1,6 @@
 /**
  * How nodes reach each other. The package {@code transport} has the messages, and {@code netty} the
- * sockets. Requests to other nodes and their limits are in {@code peer}, and {@code relay} goes
- * around a failed link through a third node.
+ * sockets. Requests to other nodes and their limits are in {@code peer}.
  */
 @NullMarked
 package dev.rondo.cluster.network;

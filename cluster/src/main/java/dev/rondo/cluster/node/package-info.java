@@ -11,12 +11,13 @@
  *   World       the network, disk, time and randomness: real or simulated
  * </pre>
  *
+ * <p>The package {@code lifecycle} takes the member from its start to its stop.
+ *
  * <p>In this module it may use {@code antientropy}, {@code clone}, {@code flush}, {@code forward},
- * {@code gossip}, {@code hintedhandoff}, {@code keyspace}, {@code lease}, {@code lifecycle}, {@code
- * movement}, {@code peer}, {@code quorum}, {@code recovery}, {@code region}, {@code vectorclock},
- * {@code relay}, {@code replica}, {@code replication}, {@code dispatch}, {@code ring}, {@code
- * ringchange}, {@code share}, {@code time}, {@code transaction}, {@code transport} and {@code
- * undo}.
+ * {@code gossip}, {@code hintedhandoff}, {@code keyspace}, {@code lease}, {@code movement}, {@code
+ * peer}, {@code quorum}, {@code recovery}, {@code region}, {@code vectorclock}, {@code relay},
+ * {@code replica}, {@code replication}, {@code dispatch}, {@code ring}, {@code ringchange}, {@code
+ * share}, {@code time}, {@code transaction}, {@code transport} and {@code undo}.
  */
 @NullMarked
 package dev.rondo.cluster.node;

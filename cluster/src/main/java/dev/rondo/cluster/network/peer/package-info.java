@@ -4,7 +4,7 @@
  * live. {@link dev.rondo.cluster.network.peer.Requests} matches replies with requests, checks their
  * deadlines, and bounds their number.
  *
- * <p>In this module it may use {@code gossip}, {@code keyspace} and {@code transport}.
+ * <p>In this module it may use {@code transport}.
  */
 @NullMarked
 package dev.rondo.cluster.network.peer;
