@@ -2,7 +2,7 @@ package dev.rondo.cluster.node;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.membership.gossip.Member;
-import dev.rondo.cluster.network.relay.RelayService;
+import dev.rondo.cluster.membership.relay.RelayService;
 import dev.rondo.cluster.network.transport.ForwardMessages;
 import dev.rondo.cluster.network.transport.Handlers;
 import dev.rondo.cluster.network.transport.Inbox;

@@ -1,8 +1,8 @@
 package dev.rondo.cluster.region;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.placement.ring.Ring;
-import dev.rondo.cluster.placement.ring.RingNode;
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.storage.bytes.Murmur3;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.version.LeaseActors;

@@ -2,12 +2,12 @@ package dev.rondo.cluster.region;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.AllOf;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.Timers;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.replica.ContestedKeys;
 import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.cluster.data.replication.BatchCodec;

@@ -1,8 +1,8 @@
 package dev.rondo.cluster.region;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.placement.ring.Ring;
-import dev.rondo.cluster.placement.ring.RingNode;
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ring.RingNode;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;

@@ -1,12 +1,12 @@
 package dev.rondo.cluster.region;
 
+import dev.rondo.cluster.Consistency;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.AllOf;
 import dev.rondo.cluster.data.keyspace.BatchLocks;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.DelegatingKeyspace;
 import dev.rondo.cluster.data.keyspace.Keyspace;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.cluster.data.keyspace.Update;
 import dev.rondo.cluster.network.peer.ClusterState;

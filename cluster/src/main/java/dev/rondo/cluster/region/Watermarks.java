@@ -5,7 +5,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.network.transport.RegionMessages.Doubt;
 import dev.rondo.cluster.network.transport.RegionMessages.Evidence;
 import dev.rondo.cluster.network.transport.RegionMessages.Report;
-import dev.rondo.cluster.placement.ring.Ring;
+import dev.rondo.cluster.ring.Ring;
 import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
 import java.util.BitSet;

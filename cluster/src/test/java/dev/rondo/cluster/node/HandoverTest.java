@@ -2,8 +2,8 @@ package dev.rondo.cluster.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.data.keyspace.Change;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.network.peer.InFlightLimits;
 import dev.rondo.cluster.request.coordinator.TestPeers;
 import dev.rondo.cluster.request.dispatch.ReplicatedKeyspace;

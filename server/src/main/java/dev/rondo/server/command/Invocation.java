@@ -1,7 +1,7 @@
 package dev.rondo.server.command;
 
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.async.EarlyReply;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.Fence;
 import dev.rondo.cluster.data.keyspace.KeyEvent;
 import dev.rondo.cluster.data.keyspace.Keyspace;

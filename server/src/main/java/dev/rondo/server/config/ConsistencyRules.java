@@ -1,6 +1,6 @@
 package dev.rondo.server.config;
 
-import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.Level;
 import dev.rondo.server.config.consistency.ConsistencyChoice;
 import dev.rondo.server.config.consistency.ConsistencyRule;
 import java.util.ArrayList;

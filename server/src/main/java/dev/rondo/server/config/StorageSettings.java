@@ -13,7 +13,7 @@ import static dev.rondo.server.config.ValueTypes.path;
 import static dev.rondo.server.config.ValueTypes.text;
 import static dev.rondo.server.config.ValueTypes.yesNo;
 
-import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.Level;
 import dev.rondo.server.config.consistency.ConsistencyRule;
 import dev.rondo.storage.store.StoreSettings.Fsync;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.rondo.server.config;
 
-import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.network.transport.NodeAddress;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

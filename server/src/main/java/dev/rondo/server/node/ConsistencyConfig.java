@@ -1,6 +1,6 @@
 package dev.rondo.server.node;
 
-import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.Consistency;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.Setting;
 import dev.rondo.server.config.StorageSettings;

@@ -3,7 +3,7 @@ package dev.rondo.server.node;
 import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.cluster.data.vectorclock.ClockPruning;
 import dev.rondo.cluster.data.vectorclock.Deletions;
-import dev.rondo.cluster.placement.ring.TopologyCodec;
+import dev.rondo.cluster.ring.TopologyCodec;
 import dev.rondo.server.command.scripting.functions.Libraries;
 import dev.rondo.server.config.ClusterSettings;
 import dev.rondo.server.config.Config;

@@ -3,8 +3,8 @@ package dev.rondo.server.node;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.placement.movement.MoveProgress;
-import dev.rondo.cluster.placement.ring.Topology;
 import dev.rondo.cluster.placement.ringchange.ForgetResult;
+import dev.rondo.cluster.ring.Topology;
 import dev.rondo.server.command.cluster.RingChanges;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.Consistency;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.data.keyspace.BatchLocks;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.KeyLocks;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.upgrade.Feature;
 import dev.rondo.server.command.access.AccessControl;

@@ -1,9 +1,9 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Answers;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.upgrade.Feature;
 import dev.rondo.cluster.upgrade.KeptFor;

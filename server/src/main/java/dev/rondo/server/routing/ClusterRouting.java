@@ -1,8 +1,8 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.Consistency;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.data.keyspace.Consistency;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.server.command.dispatch.Batching;
 import dev.rondo.server.command.dispatch.CheckedCommand;

@@ -1,7 +1,7 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.server.command.dispatch.Batching;

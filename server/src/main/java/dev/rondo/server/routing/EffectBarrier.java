@@ -1,10 +1,10 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.AllOf;
 import dev.rondo.cluster.async.Completions;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;

@@ -1,10 +1,10 @@
 package dev.rondo.server.routing;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.data.keyspace.BatchLocks;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.server.command.dispatch.CheckedCommand;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.server.command.replies.ReplyTarget;

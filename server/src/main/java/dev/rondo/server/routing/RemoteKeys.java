@@ -1,9 +1,9 @@
 package dev.rondo.server.routing;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Completions;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.server.keyspace.blocking.AwaitedKeys;
 import dev.rondo.server.keyspace.blocking.WaitTarget;

@@ -1,8 +1,8 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.data.keyspace.BatchLocks;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.RetryGuard;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;

@@ -1,7 +1,7 @@
 package dev.rondo.server.routing;
 
-import dev.rondo.cluster.data.keyspace.Consistency;
-import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.Consistency;
+import dev.rondo.cluster.Level;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.storage.key.Key;
 import java.util.List;

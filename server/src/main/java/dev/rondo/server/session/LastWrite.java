@@ -1,6 +1,6 @@
 package dev.rondo.server.session;
 
-import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.Level;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.List;

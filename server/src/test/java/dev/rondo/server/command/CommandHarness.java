@@ -2,7 +2,7 @@ package dev.rondo.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.data.keyspace.Keyspace;
 import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.cluster.data.vectorclock.ClockPruning;

@@ -26,8 +26,8 @@ final class MessageTarget implements FuzzTarget {
           Decoder.of("cluster.network.netty.Hello.decode", ILLEGAL),
           Decoder.of("cluster.placement.lease.SlotRuns.decode", ILLEGAL),
           Decoder.of("cluster.membership.gossip.PacketCodec.decode", "MalformedMessageException"),
-          Decoder.of("cluster.placement.ring.RingCodec.decode", ILLEGAL),
-          Decoder.of("cluster.placement.ring.TopologyCodec.decode", ILLEGAL),
+          Decoder.of("cluster.ring.RingCodec.decode", ILLEGAL),
+          Decoder.of("cluster.ring.TopologyCodec.decode", ILLEGAL),
           Decoder.of("cluster.request.transaction.LeaseholderCodec.decode", MALFORMED),
           Decoder.of(
               "cluster.request.transaction.LeaseholderCodec.decodeReply",

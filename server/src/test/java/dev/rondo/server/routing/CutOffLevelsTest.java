@@ -1,13 +1,13 @@
 package dev.rondo.server.routing;
 
-import static dev.rondo.cluster.data.keyspace.Level.Named.ALL;
-import static dev.rondo.cluster.data.keyspace.Level.Named.ONE;
-import static dev.rondo.cluster.data.keyspace.Level.Named.QUORUM;
+import static dev.rondo.cluster.Level.Named.ALL;
+import static dev.rondo.cluster.Level.Named.ONE;
+import static dev.rondo.cluster.Level.Named.QUORUM;
 import static dev.rondo.server.routing.CutOffLevels.PATIENCE_TICKS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.data.keyspace.Level;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;

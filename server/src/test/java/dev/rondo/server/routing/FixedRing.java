@@ -1,7 +1,7 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.cluster.request.coordinator.SettledCluster;

@@ -3,7 +3,7 @@ package dev.rondo.server.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.data.keyspace.Fence;
 import dev.rondo.resp.InlineArguments;
 import dev.rondo.resp.RespVersion;

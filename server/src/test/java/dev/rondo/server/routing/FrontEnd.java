@@ -1,9 +1,9 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Loop;
 import dev.rondo.cluster.async.Timers;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.replica.PutListener;
 import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.cluster.data.replica.RowAges;

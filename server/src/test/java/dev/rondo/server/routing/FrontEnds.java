@@ -1,8 +1,8 @@
 package dev.rondo.server.routing;
 
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Scheduler;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.network.transport.Iterations;
 import dev.rondo.cluster.simulation.ImmediateIterations;
 import dev.rondo.server.command.Bytes;

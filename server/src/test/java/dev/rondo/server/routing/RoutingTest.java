@@ -2,8 +2,8 @@ package dev.rondo.server.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.async.Completions;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.resp.InlineArguments;
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.command.Bytes;

@@ -3,7 +3,7 @@ package dev.rondo.server.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.membership.gossip.Member;
-import dev.rondo.cluster.placement.ring.Ring;
+import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.server.metadata.Metadata;

@@ -4,9 +4,9 @@ import static dev.rondo.server.simulation.CommitScene.key;
 import static dev.rondo.server.simulation.CommitScene.scenes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.data.keyspace.Change;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.cluster.data.keyspace.Update;
 import dev.rondo.storage.entry.Entry;

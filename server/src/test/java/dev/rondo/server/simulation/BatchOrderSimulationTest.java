@@ -3,7 +3,7 @@ package dev.rondo.server.simulation;
 import static dev.rondo.server.simulation.CommitScene.HOP_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.placement.lease.Leases;
 import dev.rondo.cluster.simulation.Seeds;
 import java.time.Duration;

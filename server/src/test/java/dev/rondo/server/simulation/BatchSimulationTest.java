@@ -2,9 +2,9 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.data.keyspace.Change;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.replication.ReplicaQueues;
 import dev.rondo.cluster.network.transport.ForwardMessages;
 import dev.rondo.cluster.network.transport.Message;

@@ -3,12 +3,12 @@ package dev.rondo.server.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.data.keyspace.Level;
-import dev.rondo.cluster.placement.ring.ClusterIdentity;
-import dev.rondo.cluster.placement.ring.Ring;
-import dev.rondo.cluster.placement.ring.RingCodec;
 import dev.rondo.cluster.placement.ringchange.ForgetResult;
+import dev.rondo.cluster.ring.ClusterIdentity;
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ring.RingCodec;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.cluster.upgrade.ClusterVersion;

@@ -1,7 +1,7 @@
 package dev.rondo.server.simulation;
 
 import dev.rondo.cluster.membership.gossip.MemberState;
-import dev.rondo.cluster.placement.ring.Ring;
+import dev.rondo.cluster.ring.Ring;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.version.Dot;

@@ -2,14 +2,14 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.network.transport.RingMessages;
 import dev.rondo.cluster.network.transport.WriteMessages;
 import dev.rondo.cluster.node.Node;
-import dev.rondo.cluster.placement.ring.Plan;
-import dev.rondo.cluster.placement.ring.Ring;
 import dev.rondo.cluster.placement.ringchange.RingAdmin;
 import dev.rondo.cluster.placement.share.ShareSettings;
+import dev.rondo.cluster.ring.Plan;
+import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.storage.entry.Entry;

@@ -1,9 +1,9 @@
 package dev.rondo.server.simulation;
 
-import static dev.rondo.cluster.data.keyspace.Level.Named.LOCAL_QUORUM;
-import static dev.rondo.cluster.data.keyspace.Level.Named.ONE;
-import static dev.rondo.cluster.data.keyspace.Level.Named.QUORUM;
-import static dev.rondo.cluster.data.keyspace.Level.Named.SERIAL;
+import static dev.rondo.cluster.Level.Named.LOCAL_QUORUM;
+import static dev.rondo.cluster.Level.Named.ONE;
+import static dev.rondo.cluster.Level.Named.QUORUM;
+import static dev.rondo.cluster.Level.Named.SERIAL;
 import static dev.rondo.server.simulation.Fault.CALM;
 import static dev.rondo.server.simulation.Fault.CUT_ONE_LINK;
 import static dev.rondo.server.simulation.Fault.CUT_ONE_WAY;

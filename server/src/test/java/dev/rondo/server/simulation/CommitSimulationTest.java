@@ -4,7 +4,7 @@ import static dev.rondo.server.simulation.CommitScene.HOP_MILLIS;
 import static dev.rondo.server.simulation.CommitScene.scenes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.placement.ringchange.RingAdmin;
 import dev.rondo.storage.Effort;
 import dev.rondo.storage.entry.Entry;

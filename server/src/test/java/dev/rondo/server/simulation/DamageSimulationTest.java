@@ -3,7 +3,7 @@ package dev.rondo.server.simulation;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.repair.antientropy.RepairSettings;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;

@@ -1,6 +1,6 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.placement.share.ShareSettings;
 import dev.rondo.cluster.repair.antientropy.RepairSettings;
 import dev.rondo.cluster.simulation.Simulation;

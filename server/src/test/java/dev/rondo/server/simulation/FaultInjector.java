@@ -1,10 +1,10 @@
 package dev.rondo.server.simulation;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.network.transport.NodeAddress;
-import dev.rondo.cluster.placement.ring.Ring;
 import dev.rondo.cluster.repair.antientropy.RepairSettings;
+import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.SimNetwork;
 import dev.rondo.cluster.simulation.SimNode;

@@ -1,11 +1,11 @@
 package dev.rondo.server.simulation;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.placement.ring.ClusterIdentity;
-import dev.rondo.cluster.placement.ring.Ring;
-import dev.rondo.cluster.placement.ring.RingCodec;
-import dev.rondo.cluster.placement.ring.RingNode;
-import dev.rondo.cluster.placement.ring.TokenAllocator;
+import dev.rondo.cluster.ring.ClusterIdentity;
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ring.RingCodec;
+import dev.rondo.cluster.ring.RingNode;
+import dev.rondo.cluster.ring.TokenAllocator;
 import dev.rondo.cluster.upgrade.ClusterVersion;
 import java.util.List;
 import java.util.Map;

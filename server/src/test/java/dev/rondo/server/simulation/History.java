@@ -1,8 +1,8 @@
 package dev.rondo.server.simulation;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.data.keyspace.Change;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.linearizability.Call;
 import dev.rondo.cluster.linearizability.Linearizability;
 import dev.rondo.cluster.simulation.Simulation;

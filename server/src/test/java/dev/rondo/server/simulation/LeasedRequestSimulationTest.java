@@ -5,7 +5,7 @@ import static dev.rondo.server.simulation.LeaseScene.holds;
 import static dev.rondo.server.simulation.LeaseScene.play;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.network.transport.ForwardMessages;
 import dev.rondo.cluster.network.transport.Message;
 import dev.rondo.cluster.simulation.LinkQuality;

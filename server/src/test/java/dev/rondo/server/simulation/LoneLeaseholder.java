@@ -1,7 +1,7 @@
 package dev.rondo.server.simulation;
 
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.async.Completions;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.DelegatingKeyspace;
 import dev.rondo.cluster.data.keyspace.Keyspace;
 import dev.rondo.cluster.data.keyspace.Update;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.membership.gossip.MemberState;
 import dev.rondo.cluster.network.transport.NodeAddress;
-import dev.rondo.cluster.placement.ring.Ring;
 import dev.rondo.cluster.placement.ringchange.ForgetResult;
+import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;

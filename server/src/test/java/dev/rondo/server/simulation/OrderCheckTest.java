@@ -3,7 +3,7 @@ package dev.rondo.server.simulation;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.Level;
 import dev.rondo.server.simulation.OrderCheck.Use;
 import java.util.List;
 import org.junit.jupiter.api.Test;

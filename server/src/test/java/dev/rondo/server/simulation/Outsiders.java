@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.linearizability.Call;
 import dev.rondo.cluster.linearizability.Model;
-import dev.rondo.cluster.placement.ring.Ring;
+import dev.rondo.cluster.ring.Ring;
 import dev.rondo.server.metadata.Metadata;
 import dev.rondo.server.metadata.Namespace;
 import java.time.Duration;

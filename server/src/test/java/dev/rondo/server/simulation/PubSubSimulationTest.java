@@ -2,7 +2,7 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.network.transport.ForwardMessages.ForwardBatch;
 import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.cluster.simulation.LinkQuality;

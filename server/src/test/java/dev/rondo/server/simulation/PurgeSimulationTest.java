@@ -2,8 +2,8 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.repair.antientropy.RepairSettings;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;

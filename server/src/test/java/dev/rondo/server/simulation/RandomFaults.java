@@ -1,9 +1,9 @@
 package dev.rondo.server.simulation;
 
 import dev.rondo.cluster.membership.gossip.MemberState;
-import dev.rondo.cluster.placement.ring.Topology;
 import dev.rondo.cluster.placement.ringchange.PlanRefusedException;
 import dev.rondo.cluster.placement.ringchange.RingAdmin;
+import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.server.config.EvictionPolicy;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.network.transport.MessageCodec;
 import dev.rondo.cluster.network.transport.ReadMessages;
 import dev.rondo.cluster.network.transport.RegionMessages;

@@ -2,7 +2,7 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.membership.gossip.MemberState;
 import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.simulation.Seeds;

@@ -2,7 +2,7 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.Level;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;

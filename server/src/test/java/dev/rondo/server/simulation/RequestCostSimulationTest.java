@@ -3,7 +3,7 @@ package dev.rondo.server.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
-import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.network.transport.ForwardMessages;
 import dev.rondo.cluster.network.transport.ReadMessages;
 import dev.rondo.cluster.network.transport.WriteMessages;

@@ -1,10 +1,10 @@
 package dev.rondo.server.simulation;
 
-import static dev.rondo.cluster.data.keyspace.Level.Named.ONE;
-import static dev.rondo.cluster.data.keyspace.Level.Named.QUORUM;
+import static dev.rondo.cluster.Level.Named.ONE;
+import static dev.rondo.cluster.Level.Named.QUORUM;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.network.transport.LeaseMessages;
 import dev.rondo.cluster.network.transport.ReadMessages;
 import dev.rondo.cluster.network.transport.RepairMessages;

@@ -1,6 +1,6 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.network.transport.ConnectionClass;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.storage.key.Key;

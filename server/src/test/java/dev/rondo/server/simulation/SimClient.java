@@ -1,6 +1,6 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.linearizability.Model;
 import dev.rondo.storage.Effort;
 import java.time.Duration;

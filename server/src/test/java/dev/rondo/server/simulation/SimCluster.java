@@ -1,21 +1,21 @@
 package dev.rondo.server.simulation;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.cluster.membership.gossip.MemberState;
 import dev.rondo.cluster.membership.gossip.MembershipConfig;
 import dev.rondo.cluster.membership.gossip.MembershipView;
 import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.cluster.node.NodeSettings;
-import dev.rondo.cluster.placement.ring.Ring;
-import dev.rondo.cluster.placement.ring.Topology;
 import dev.rondo.cluster.placement.ringchange.ForgetResult;
 import dev.rondo.cluster.placement.ringchange.PlanRefusedException;
 import dev.rondo.cluster.placement.share.ShareSettings;
 import dev.rondo.cluster.repair.antientropy.RepairSettings;
 import dev.rondo.cluster.request.coordinator.TestSettings;
 import dev.rondo.cluster.request.quorum.RequestSettings;
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.simulation.Bottleneck;
 import dev.rondo.cluster.simulation.Frames;
 import dev.rondo.cluster.simulation.LinkQuality;

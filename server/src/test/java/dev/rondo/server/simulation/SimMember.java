@@ -1,7 +1,7 @@
 package dev.rondo.server.simulation;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.cluster.data.vectorclock.ClockPruning;
 import dev.rondo.cluster.data.vectorclock.Deletions;
@@ -21,8 +21,8 @@ import dev.rondo.cluster.network.transport.Transport;
 import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.node.NodeSettings;
 import dev.rondo.cluster.node.World;
-import dev.rondo.cluster.placement.ring.Ring;
 import dev.rondo.cluster.placement.share.Demand;
+import dev.rondo.cluster.ring.Ring;
 import dev.rondo.cluster.simulation.SimNode;
 import dev.rondo.cluster.simulation.Simulation;
 import dev.rondo.cluster.time.ClusterClock;

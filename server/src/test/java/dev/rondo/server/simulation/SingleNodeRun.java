@@ -1,9 +1,9 @@
 package dev.rondo.server.simulation;
 
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.Scheduler;
 import dev.rondo.cluster.data.keyspace.Change;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.cluster.data.vectorclock.ClockPruning;
 import dev.rondo.cluster.data.vectorclock.Deletions;

@@ -3,7 +3,7 @@ package dev.rondo.server.simulation;
 import static dev.rondo.server.simulation.CommitScene.scenes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.Level;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;

@@ -3,8 +3,8 @@ package dev.rondo.server.simulation;
 import static dev.rondo.server.simulation.CommitScene.scenes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.linearizability.Model;
 import dev.rondo.cluster.network.transport.Message;
 import dev.rondo.cluster.network.transport.RegionMessages;

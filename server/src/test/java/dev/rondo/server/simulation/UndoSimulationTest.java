@@ -3,8 +3,8 @@ package dev.rondo.server.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.undo.RetainedFlush;
 import dev.rondo.cluster.data.undo.UndoRefusedException;
 import dev.rondo.cluster.data.undo.UndoScope;

@@ -2,8 +2,8 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.placement.ring.Ring;
 import dev.rondo.cluster.repair.antientropy.RepairSettings;
+import dev.rondo.cluster.ring.Ring;
 import dev.rondo.storage.key.Key;
 import java.time.Duration;
 import java.util.ArrayList;

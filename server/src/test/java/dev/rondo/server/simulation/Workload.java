@@ -1,6 +1,6 @@
 package dev.rondo.server.simulation;
 
-import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.Level;
 import dev.rondo.server.simulation.SimCommand.Kind;
 import java.time.Duration;
 import java.util.HashMap;

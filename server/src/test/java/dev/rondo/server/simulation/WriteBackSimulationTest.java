@@ -2,12 +2,12 @@ package dev.rondo.server.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.membership.gossip.MemberState;
 import dev.rondo.cluster.network.transport.ForwardMessages;
 import dev.rondo.cluster.network.transport.ReadMessages;
 import dev.rondo.cluster.network.transport.WriteMessages;
-import dev.rondo.cluster.placement.ring.Topology;
+import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;

@@ -2,11 +2,11 @@ package dev.rondo.cluster.data.flush;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.StateFile;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.Timers;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.replica.FlushBarrier;
 import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.cluster.network.peer.ClusterState;

@@ -1,5 +1,6 @@
 package dev.rondo.cluster.data.keyspace;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Key;

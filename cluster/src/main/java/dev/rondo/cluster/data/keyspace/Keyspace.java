@@ -1,5 +1,7 @@
 package dev.rondo.cluster.data.keyspace;
 
+import dev.rondo.cluster.Consistency;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;

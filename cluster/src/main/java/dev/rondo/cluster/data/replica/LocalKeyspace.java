@@ -1,14 +1,14 @@
 package dev.rondo.cluster.data.replica;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Consistency;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.DelegatingCompletion;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.KeyEvent;
 import dev.rondo.cluster.data.keyspace.KeyLocks;
 import dev.rondo.cluster.data.keyspace.Keyspace;
 import dev.rondo.cluster.data.keyspace.LargeValues;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.keyspace.NewCollection;
 import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.cluster.data.keyspace.Update;

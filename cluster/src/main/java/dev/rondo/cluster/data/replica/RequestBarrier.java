@@ -1,6 +1,6 @@
 package dev.rondo.cluster.data.replica;
 
-import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.Level;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
 import dev.rondo.storage.key.Key;

@@ -2,7 +2,7 @@ package dev.rondo.cluster.data.undo;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.placement.ring.Ring;
+import dev.rondo.cluster.ring.Ring;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.key.Key;

@@ -6,7 +6,6 @@ import dev.rondo.cluster.membership.gossip.GossipPacket.Digest;
 import dev.rondo.cluster.membership.gossip.GossipPacket.Row;
 import dev.rondo.cluster.membership.gossip.GossipPacket.State;
 import dev.rondo.cluster.network.transport.NodeAddress;
-import dev.rondo.cluster.upgrade.OutdatedNodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

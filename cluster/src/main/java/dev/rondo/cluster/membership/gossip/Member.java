@@ -2,7 +2,6 @@ package dev.rondo.cluster.membership.gossip;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.network.transport.NodeAddress;
-import dev.rondo.cluster.upgrade.OutdatedNodes;
 import java.nio.charset.StandardCharsets;
 
 /**

@@ -12,7 +12,6 @@ import dev.rondo.cluster.network.transport.MalformedMessageException;
 import dev.rondo.cluster.network.transport.Message;
 import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.cluster.network.transport.Transport;
-import dev.rondo.cluster.upgrade.OutdatedNodes;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;

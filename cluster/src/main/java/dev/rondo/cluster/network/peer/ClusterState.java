@@ -1,8 +1,8 @@
 package dev.rondo.cluster.network.peer;
 
+import dev.rondo.cluster.Consistency;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.data.keyspace.Consistency;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.cluster.upgrade.Feature;
 import dev.rondo.storage.version.LeaseActors;

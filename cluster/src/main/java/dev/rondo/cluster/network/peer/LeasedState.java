@@ -1,7 +1,7 @@
 package dev.rondo.cluster.network.peer;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.data.keyspace.Level;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 

@@ -13,7 +13,7 @@ public interface RingMessages {
    * Sends the present topology, and asks whether the receiver is ready for the next phase of the
    * plan.
    *
-   * @param topology as {@link dev.rondo.cluster.placement.ring.TopologyCodec} writes it
+   * @param topology as {@link dev.rondo.cluster.ring.TopologyCodec} writes it
    */
   record TopologyUpdate(long id, byte[] topology) implements Request {
     static final Kind<TopologyUpdate, MessageReader> KIND =

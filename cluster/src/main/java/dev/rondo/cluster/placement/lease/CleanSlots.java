@@ -1,10 +1,10 @@
 package dev.rondo.cluster.placement.lease;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Answers;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.Timers;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.network.peer.ReplyCallback;
 import dev.rondo.cluster.network.peer.Requests;

@@ -2,8 +2,8 @@ package dev.rondo.cluster.placement.movement;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.placement.ring.SlotRun;
-import dev.rondo.cluster.placement.ring.Topology;
+import dev.rondo.cluster.ring.SlotRun;
+import dev.rondo.cluster.ring.Topology;
 import java.util.BitSet;
 import java.util.List;
 

@@ -2,7 +2,7 @@ package dev.rondo.cluster.placement.movement;
 
 import dev.rondo.cluster.network.transport.FieldReader;
 import dev.rondo.cluster.network.transport.FieldWriter;
-import dev.rondo.cluster.placement.ring.SlotRun;
+import dev.rondo.cluster.ring.SlotRun;
 import dev.rondo.storage.key.Slots;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;

@@ -8,7 +8,7 @@ import dev.rondo.cluster.network.transport.Message;
 import dev.rondo.cluster.network.transport.Message.ReadKind;
 import dev.rondo.cluster.network.transport.Message.Status;
 import dev.rondo.cluster.network.transport.RingMessages;
-import dev.rondo.cluster.placement.ring.SlotRun;
+import dev.rondo.cluster.ring.SlotRun;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.store.ScanChunk;
 import dev.rondo.storage.store.Store.Commit;

@@ -3,7 +3,7 @@ package dev.rondo.cluster.placement.movement;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.Scheduler;
-import dev.rondo.cluster.placement.ring.SlotRun;
+import dev.rondo.cluster.ring.SlotRun;
 import dev.rondo.storage.store.Store;
 import java.util.ArrayDeque;
 import java.util.Deque;

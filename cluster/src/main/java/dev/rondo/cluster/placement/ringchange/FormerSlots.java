@@ -2,7 +2,7 @@ package dev.rondo.cluster.placement.ringchange;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.network.transport.FieldWriter;
-import dev.rondo.cluster.placement.ring.Ring;
+import dev.rondo.cluster.ring.Ring;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.version.HybridClock;

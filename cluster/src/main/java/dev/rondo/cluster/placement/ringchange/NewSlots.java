@@ -1,7 +1,7 @@
 package dev.rondo.cluster.placement.ringchange;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.placement.ring.Ring;
+import dev.rondo.cluster.ring.Ring;
 import dev.rondo.storage.key.Slots;
 import java.util.BitSet;
 import java.util.List;

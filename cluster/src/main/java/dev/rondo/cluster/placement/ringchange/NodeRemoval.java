@@ -5,11 +5,11 @@ import dev.rondo.cluster.membership.gossip.Member;
 import dev.rondo.cluster.membership.gossip.MemberState;
 import dev.rondo.cluster.membership.gossip.Membership;
 import dev.rondo.cluster.membership.gossip.MembershipView;
-import dev.rondo.cluster.placement.ring.Donors;
-import dev.rondo.cluster.placement.ring.RingNode;
-import dev.rondo.cluster.placement.ring.Substitution;
-import dev.rondo.cluster.placement.ring.Topology;
 import dev.rondo.cluster.repair.hintedhandoff.HintDelivery;
+import dev.rondo.cluster.ring.Donors;
+import dev.rondo.cluster.ring.RingNode;
+import dev.rondo.cluster.ring.Substitution;
+import dev.rondo.cluster.ring.Topology;
 import dev.rondo.storage.store.HintStore;
 import java.util.List;
 

@@ -3,12 +3,12 @@ package dev.rondo.cluster.placement.ringchange;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.placement.movement.SlotReceiver;
-import dev.rondo.cluster.placement.ring.Plan;
-import dev.rondo.cluster.placement.ring.RingNode;
-import dev.rondo.cluster.placement.ring.Topology;
 import dev.rondo.cluster.region.RegionStreams;
 import dev.rondo.cluster.region.ScopedKeyspace;
 import dev.rondo.cluster.repair.hintedhandoff.HintDelivery;
+import dev.rondo.cluster.ring.Plan;
+import dev.rondo.cluster.ring.RingNode;
+import dev.rondo.cluster.ring.Topology;
 
 /**
  * Whether this node has done what a plan's phase demands, so that the next phase can begin; see

@@ -7,11 +7,11 @@ import dev.rondo.cluster.membership.gossip.Member;
 import dev.rondo.cluster.membership.gossip.MemberState;
 import dev.rondo.cluster.membership.gossip.Membership;
 import dev.rondo.cluster.membership.gossip.MembershipView;
-import dev.rondo.cluster.placement.ring.Plan.Kind;
-import dev.rondo.cluster.placement.ring.Ring;
-import dev.rondo.cluster.placement.ring.RingNode;
-import dev.rondo.cluster.placement.ring.TokenAllocator;
-import dev.rondo.cluster.placement.ring.Topology;
+import dev.rondo.cluster.ring.Plan.Kind;
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ring.RingNode;
+import dev.rondo.cluster.ring.TokenAllocator;
+import dev.rondo.cluster.ring.Topology;
 import java.util.Optional;
 
 /**

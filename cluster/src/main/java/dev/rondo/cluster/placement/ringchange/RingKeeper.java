@@ -3,9 +3,9 @@ package dev.rondo.cluster.placement.ringchange;
 import dev.rondo.cluster.membership.gossip.Member;
 import dev.rondo.cluster.membership.gossip.MemberState;
 import dev.rondo.cluster.membership.gossip.MembershipView;
-import dev.rondo.cluster.placement.ring.Ring;
-import dev.rondo.cluster.placement.ring.RingNode;
-import dev.rondo.cluster.placement.ring.Topology;
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ring.RingNode;
+import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.upgrade.Feature;
 import java.util.List;
 

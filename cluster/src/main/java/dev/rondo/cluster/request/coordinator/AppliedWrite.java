@@ -1,10 +1,10 @@
 package dev.rondo.cluster.request.coordinator;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.EarlyReply;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.replica.Dependencies;
 import dev.rondo.cluster.data.replication.BatchCodec;
 import dev.rondo.cluster.data.replication.UnconfirmedKeys;

@@ -1,12 +1,12 @@
 package dev.rondo.cluster.request.coordinator;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.AllOf;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.EarlyReply;
 import dev.rondo.cluster.data.keyspace.LeaseEndedException;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.keyspace.RefusedException;
 import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.cluster.data.keyspace.Update;

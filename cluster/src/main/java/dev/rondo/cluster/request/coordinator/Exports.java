@@ -1,7 +1,7 @@
 package dev.rondo.cluster.request.coordinator;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.replication.WriteRecord;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;

@@ -1,11 +1,11 @@
 package dev.rondo.cluster.request.coordinator;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.Loop;
 import dev.rondo.cluster.data.keyspace.LeaseEndedException;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.replication.ReplicaClient;
 import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.request.quorum.Quorum;

@@ -1,9 +1,9 @@
 package dev.rondo.cluster.request.coordinator;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.Loop;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.cluster.data.replication.ReplicaClient;
 import dev.rondo.cluster.network.peer.ClusterState;

@@ -1,10 +1,10 @@
 package dev.rondo.cluster.request.coordinator;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.data.keyspace.KeyLocks;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.keyspace.NotOneRecordException;
 import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.network.peer.Placement;

@@ -1,8 +1,8 @@
 package dev.rondo.cluster.request.quorum;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.network.peer.Placement;
 import dev.rondo.cluster.network.peer.Requests;

@@ -1,7 +1,7 @@
 package dev.rondo.cluster.request.quorum;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.network.peer.ClusterState;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.rondo.cluster.request.read;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.DelegatingCompletion;
 import dev.rondo.cluster.data.keyspace.KeyLocks;
 import dev.rondo.cluster.data.keyspace.LeaseEndedException;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.keyspace.WriteIntentException;
 import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.cluster.data.replication.UnconfirmedKeys;

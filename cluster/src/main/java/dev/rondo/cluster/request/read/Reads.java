@@ -1,13 +1,13 @@
 package dev.rondo.cluster.request.read;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.DelegatingCompletion;
 import dev.rondo.cluster.async.Timers;
 import dev.rondo.cluster.data.keyspace.KeyLocks;
 import dev.rondo.cluster.data.keyspace.LargeCommandException;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.cluster.data.replica.ExpiryDoubt;
 import dev.rondo.cluster.data.replica.Replica;

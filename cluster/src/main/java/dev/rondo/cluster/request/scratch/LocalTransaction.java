@@ -1,7 +1,7 @@
 package dev.rondo.cluster.request.scratch;
 
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.async.Completions;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.KeyLocks;
 import dev.rondo.cluster.data.keyspace.Keyspace;
 import dev.rondo.cluster.data.keyspace.Transaction;

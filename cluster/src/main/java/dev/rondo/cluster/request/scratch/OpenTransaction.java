@@ -1,7 +1,7 @@
 package dev.rondo.cluster.request.scratch;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.data.keyspace.Fence;
 import dev.rondo.cluster.data.keyspace.Keyspace;
 import dev.rondo.cluster.data.keyspace.Transaction;

@@ -1,7 +1,7 @@
 package dev.rondo.cluster.request.scratch;
 
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.data.keyspace.Change;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.KeyEvent;
 import dev.rondo.cluster.data.keyspace.KeyEventListener;
 import dev.rondo.cluster.data.keyspace.Keyspace;

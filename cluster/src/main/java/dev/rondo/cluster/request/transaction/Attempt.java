@@ -2,11 +2,11 @@ package dev.rondo.cluster.request.transaction;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.Timers;
 import dev.rondo.cluster.data.keyspace.Fence;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.request.transaction.LeaseholderRequest.LockOwner;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;

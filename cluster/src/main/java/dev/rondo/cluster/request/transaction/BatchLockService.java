@@ -1,11 +1,11 @@
 package dev.rondo.cluster.request.transaction;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.data.keyspace.BatchLocks;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.DelegatingKeyspace;
 import dev.rondo.cluster.data.keyspace.Fence;
 import dev.rondo.cluster.data.keyspace.KeyLocks;

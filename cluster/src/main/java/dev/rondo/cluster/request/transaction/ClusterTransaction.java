@@ -1,9 +1,9 @@
 package dev.rondo.cluster.request.transaction;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.Timers;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.Fence;
 import dev.rondo.cluster.data.keyspace.KeyLocks;
 import dev.rondo.cluster.data.keyspace.Keyspace;

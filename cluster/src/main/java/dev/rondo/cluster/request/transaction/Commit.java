@@ -1,11 +1,11 @@
 package dev.rondo.cluster.request.transaction;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.data.keyspace.Fence;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.keyspace.UsedKey;
 import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.cluster.network.peer.ClusterState;

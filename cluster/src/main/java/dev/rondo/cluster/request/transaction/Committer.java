@@ -1,18 +1,18 @@
 package dev.rondo.cluster.request.transaction;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.async.Completions;
-import dev.rondo.cluster.data.clone.CloneDelivery;
 import dev.rondo.cluster.data.keyspace.Fence;
 import dev.rondo.cluster.data.keyspace.KeyLocks;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.keyspace.NotOneRecordException;
 import dev.rondo.cluster.data.keyspace.OpenCommits;
 import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.cluster.data.keyspace.UsedKey;
 import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.cluster.network.peer.ClusterState;
+import dev.rondo.cluster.request.clone.CloneDelivery;
 import dev.rondo.cluster.request.coordinator.WriteAdmission;
 import dev.rondo.cluster.request.quorum.ReplicaAvailability;
 import dev.rondo.cluster.request.scratch.ScratchView;

@@ -1,13 +1,13 @@
 package dev.rondo.cluster.request.transaction;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.Loop;
-import dev.rondo.cluster.data.clone.CloneDelivery;
 import dev.rondo.cluster.data.keyspace.Change;
 import dev.rondo.cluster.data.keyspace.Fence;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.keyspace.UsedKey;
+import dev.rondo.cluster.request.clone.CloneDelivery;
 import dev.rondo.cluster.request.scratch.ScratchView;
 import dev.rondo.cluster.request.transaction.LeaseholderRequest.LockOwner;
 import dev.rondo.cluster.request.transaction.LeaseholderRequest.WriteAll.Basis;

@@ -1,9 +1,9 @@
 package dev.rondo.cluster.request.transaction;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Completions;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.keyspace.UsedKey;
 import dev.rondo.cluster.data.replica.ExpiryDoubt;
 import dev.rondo.cluster.data.replica.Replica;

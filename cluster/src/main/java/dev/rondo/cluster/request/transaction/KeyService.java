@@ -2,11 +2,11 @@ package dev.rondo.cluster.request.transaction;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.Loop;
 import dev.rondo.cluster.data.keyspace.KeyLocks;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.cluster.data.keyspace.UsedKey;
 import dev.rondo.cluster.data.replica.Replica;

@@ -1,9 +1,9 @@
 package dev.rondo.cluster.request.transaction;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.data.keyspace.Change;
 import dev.rondo.cluster.data.keyspace.KeyLocks;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.keyspace.UsedKey;
 import dev.rondo.cluster.network.transport.Declarations;
 import dev.rondo.cluster.network.transport.FieldReader;

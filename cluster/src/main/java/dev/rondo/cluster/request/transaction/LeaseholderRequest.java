@@ -1,9 +1,9 @@
 package dev.rondo.cluster.request.transaction;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.data.keyspace.BatchLocks;
 import dev.rondo.cluster.data.keyspace.KeyLocks;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.keyspace.UsedKey;
 import dev.rondo.cluster.network.transport.FieldReader;
 import dev.rondo.cluster.network.transport.Kind;

@@ -1,12 +1,12 @@
 package dev.rondo.cluster.request.transaction;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.AllOf;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.Loop;
 import dev.rondo.cluster.data.keyspace.KeyLocks;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.network.peer.RetryBudget;

@@ -1,10 +1,10 @@
 package dev.rondo.cluster.request.transaction;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.Loop;
 import dev.rondo.cluster.async.Timers;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.keyspace.UsedKey;
 import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.cluster.network.peer.ClusterState;

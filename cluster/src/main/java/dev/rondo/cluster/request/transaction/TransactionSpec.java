@@ -1,8 +1,8 @@
 package dev.rondo.cluster.request.transaction;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.data.keyspace.KeyLocks;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.cluster.data.keyspace.UsedKey;
 import dev.rondo.cluster.network.peer.ClusterState;

@@ -1,10 +1,10 @@
 package dev.rondo.cluster.request.transaction;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.Timers;
 import dev.rondo.cluster.data.keyspace.Change;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.network.transport.FieldWriter;
 import dev.rondo.cluster.request.coordinator.CoordinatedWrites;
 import dev.rondo.cluster.request.coordinator.WriteAdmission;

@@ -1,16 +1,15 @@
 package dev.rondo.cluster.request.transaction;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Consistency;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.Timers;
-import dev.rondo.cluster.data.clone.CloneDelivery;
 import dev.rondo.cluster.data.keyspace.BatchLocks;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.Fence;
 import dev.rondo.cluster.data.keyspace.KeyLocks;
 import dev.rondo.cluster.data.keyspace.Keyspace;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.keyspace.OpenCommits;
 import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.cluster.data.keyspace.WriteIntentException;
@@ -19,6 +18,7 @@ import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.network.peer.SlotLeases;
 import dev.rondo.cluster.network.transport.Iterations;
+import dev.rondo.cluster.request.clone.CloneDelivery;
 import dev.rondo.cluster.request.coordinator.CoordinatedWrites;
 import dev.rondo.cluster.request.coordinator.WriteAdmission;
 import dev.rondo.cluster.request.forward.Forwarder;

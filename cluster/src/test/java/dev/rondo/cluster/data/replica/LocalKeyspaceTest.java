@@ -2,8 +2,8 @@ package dev.rondo.cluster.data.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.async.DelegatingCompletion;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.network.peer.InFlightLimits;
 import dev.rondo.cluster.request.coordinator.TestPeers;
 import dev.rondo.storage.Completion;

@@ -2,12 +2,12 @@ package dev.rondo.cluster.repair.antientropy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.async.Completions;
-import dev.rondo.cluster.data.clone.CloneDelivery;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.replication.ReplicaClient;
 import dev.rondo.cluster.network.peer.InFlightLimits;
 import dev.rondo.cluster.network.transport.Message.Status;
+import dev.rondo.cluster.request.clone.CloneDelivery;
 import dev.rondo.cluster.request.coordinator.TestPeers;
 import dev.rondo.cluster.request.quorum.ReplicaAvailability;
 import dev.rondo.cluster.request.quorum.WaitPolicy;

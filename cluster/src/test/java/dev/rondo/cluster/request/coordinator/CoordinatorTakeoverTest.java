@@ -2,9 +2,9 @@ package dev.rondo.cluster.request.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.data.keyspace.Change;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.network.peer.InFlightLimits;
 import dev.rondo.cluster.network.transport.Message;
 import dev.rondo.cluster.network.transport.ReadMessages;

@@ -3,9 +3,9 @@ package dev.rondo.cluster.request.coordinator;
 import static dev.rondo.storage.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Completions;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.replication.BatchCodec;
 import dev.rondo.cluster.data.replication.Destination;
 import dev.rondo.cluster.data.replication.ReplicaAck;

@@ -2,10 +2,10 @@ package dev.rondo.cluster.request.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.data.keyspace.Change;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.cluster.data.keyspace.Update;
 import dev.rondo.cluster.data.replica.RowAges;

@@ -2,9 +2,9 @@ package dev.rondo.cluster.request.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Completions;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.replication.ReplicaClient;
 import dev.rondo.cluster.data.replication.UnconfirmedKeys;
 import dev.rondo.cluster.data.replication.WriteRecord;

@@ -4,9 +4,9 @@ import static dev.rondo.cluster.request.coordinator.TestPeers.written;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.data.keyspace.Change;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.network.peer.InFlightLimits;
 import dev.rondo.cluster.request.coordinator.TestPeers;
 import dev.rondo.cluster.request.coordinator.TestPeers.Sent;

@@ -2,8 +2,8 @@ package dev.rondo.cluster.request.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.data.keyspace.Level;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -4,8 +4,8 @@ import static dev.rondo.cluster.MachineTable.node;
 import static dev.rondo.cluster.MachineTable.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.MachineTable;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.network.peer.Placement;
 import dev.rondo.cluster.network.transport.Message.ReadKind;
 import dev.rondo.cluster.request.coordinator.TestPeers;

@@ -3,9 +3,9 @@ package dev.rondo.cluster.request.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.data.keyspace.Change;
 import dev.rondo.cluster.data.keyspace.KeyLocks;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.keyspace.UsedKey;
 import dev.rondo.cluster.network.transport.FieldReader;
 import dev.rondo.cluster.network.transport.FieldWriter;

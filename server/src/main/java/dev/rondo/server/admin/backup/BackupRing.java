@@ -2,7 +2,7 @@ package dev.rondo.server.admin.backup;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.network.peer.ClusterState;
-import dev.rondo.cluster.placement.ring.Ring;
+import dev.rondo.cluster.ring.Ring;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.rondo.server.admin.backup;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.placement.ring.Topology;
+import dev.rondo.cluster.ring.Topology;
 import dev.rondo.storage.key.Slots;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package dev.rondo.server.admin.census;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.placement.ring.Ring.SlotRange;
+import dev.rondo.cluster.ring.Ring.SlotRange;
 import dev.rondo.server.admin.doctor.Layout;
 import java.util.ArrayList;
 import java.util.BitSet;

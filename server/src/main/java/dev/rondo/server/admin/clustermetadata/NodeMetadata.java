@@ -1,7 +1,7 @@
 package dev.rondo.server.admin.clustermetadata;
 
 import dev.rondo.cluster.async.AllOf;
-import dev.rondo.cluster.placement.ring.Ring;
+import dev.rondo.cluster.ring.Ring;
 import dev.rondo.server.acl.Users;
 import dev.rondo.server.admin.commands.ConfigCommands;
 import dev.rondo.server.admin.commands.ConfigSetListener;

@@ -3,8 +3,8 @@ package dev.rondo.server.admin.doctor;
 import static dev.rondo.server.admin.doctor.Words.bytes;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.placement.ring.Ring;
 import dev.rondo.cluster.placement.ringchange.RingAdmin;
+import dev.rondo.cluster.ring.Ring;
 import dev.rondo.server.admin.doctor.Layout.Node;
 import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;

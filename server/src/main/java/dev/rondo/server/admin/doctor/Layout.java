@@ -1,8 +1,8 @@
 package dev.rondo.server.admin.doctor;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.data.keyspace.Level;
-import dev.rondo.cluster.placement.ring.Ring.SlotRange;
+import dev.rondo.cluster.ring.Ring.SlotRange;
 import dev.rondo.storage.key.Slots;
 import java.util.Comparator;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.rondo.server.admin.doctor;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.data.keyspace.Level;
-import dev.rondo.cluster.placement.ring.Ring.SlotRange;
+import dev.rondo.cluster.ring.Ring.SlotRange;
 import dev.rondo.server.admin.doctor.Layout.Node;
 import java.util.BitSet;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package dev.rondo.server.admin.doctor;
 
-import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

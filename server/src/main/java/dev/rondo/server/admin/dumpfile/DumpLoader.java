@@ -1,6 +1,6 @@
 package dev.rondo.server.admin.dumpfile;
 
-import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.data.keyspace.Keyspace;
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.command.Bytes;

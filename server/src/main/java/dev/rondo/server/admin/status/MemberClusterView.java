@@ -1,7 +1,7 @@
 package dev.rondo.server.admin.status;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.replica.Doubt;
 import dev.rondo.cluster.membership.gossip.LeaseShare;
 import dev.rondo.cluster.membership.gossip.Member;
@@ -9,15 +9,15 @@ import dev.rondo.cluster.membership.gossip.MembershipView;
 import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.node.Node;
 import dev.rondo.cluster.placement.movement.MoveProgress;
-import dev.rondo.cluster.placement.ring.Plan;
-import dev.rondo.cluster.placement.ring.Ring;
-import dev.rondo.cluster.placement.ring.RingNode;
-import dev.rondo.cluster.placement.ring.Topology;
 import dev.rondo.cluster.placement.ringchange.ClusterAdmission;
 import dev.rondo.cluster.placement.share.Delay;
 import dev.rondo.cluster.region.RegionLag;
 import dev.rondo.cluster.repair.antientropy.RepairStatus;
 import dev.rondo.cluster.request.transaction.StuckTransaction;
+import dev.rondo.cluster.ring.Plan;
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ring.RingNode;
+import dev.rondo.cluster.ring.Topology;
 import dev.rondo.cluster.upgrade.ClusterVersion;
 import dev.rondo.server.admin.clustermetadata.EventList;
 import dev.rondo.server.admin.doctor.Facts;

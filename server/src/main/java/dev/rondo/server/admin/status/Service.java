@@ -1,9 +1,9 @@
 package dev.rondo.server.admin.status;
 
-import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.node.Node;
-import dev.rondo.cluster.placement.ring.Ring;
 import dev.rondo.cluster.request.quorum.Availability;
+import dev.rondo.cluster.ring.Ring;
 import dev.rondo.storage.key.Slots;
 
 /**

@@ -1,8 +1,8 @@
 package dev.rondo.server.command.cluster;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.data.keyspace.Keyspace;
-import dev.rondo.cluster.data.keyspace.Level;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;

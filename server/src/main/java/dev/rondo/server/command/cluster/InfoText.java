@@ -1,7 +1,7 @@
 package dev.rondo.server.command.cluster;
 
 import dev.rondo.cluster.membership.gossip.MembershipView.Status;
-import dev.rondo.cluster.placement.ring.Ring.SlotRange;
+import dev.rondo.cluster.ring.Ring.SlotRange;
 
 /** The text of CLUSTER INFO (Redis command page CLUSTER INFO). */
 final class InfoText {

@@ -7,10 +7,10 @@ import static dev.rondo.server.command.table.CommandGroup.RONDO;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.placement.movement.MoveProgress;
-import dev.rondo.cluster.placement.ring.Plan;
-import dev.rondo.cluster.placement.ring.SlotRun;
-import dev.rondo.cluster.placement.ring.Topology;
 import dev.rondo.cluster.placement.ringchange.PlanRefusedException;
+import dev.rondo.cluster.ring.Plan;
+import dev.rondo.cluster.ring.SlotRun;
+import dev.rondo.cluster.ring.Topology;
 import dev.rondo.server.command.Background;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Handler;

@@ -7,7 +7,7 @@ import static dev.rondo.server.command.table.CommandFlag.STALE;
 import static dev.rondo.server.command.table.CommandGroup.RONDO;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.placement.ring.Ring;
+import dev.rondo.cluster.ring.Ring;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Background;
 import dev.rondo.server.command.CommandException;

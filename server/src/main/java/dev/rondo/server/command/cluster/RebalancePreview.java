@@ -1,11 +1,11 @@
 package dev.rondo.server.command.cluster;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.placement.ring.Movement;
-import dev.rondo.cluster.placement.ring.Ring;
-import dev.rondo.cluster.placement.ring.RingChange;
-import dev.rondo.cluster.placement.ring.RingNode;
-import dev.rondo.cluster.placement.ring.TokenAllocator;
+import dev.rondo.cluster.ring.Movement;
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ring.RingChange;
+import dev.rondo.cluster.ring.RingNode;
+import dev.rondo.cluster.ring.TokenAllocator;
 import dev.rondo.storage.key.Slots;
 import java.util.List;
 import java.util.Map;

@@ -2,9 +2,9 @@ package dev.rondo.server.command.cluster;
 
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.placement.movement.MoveProgress;
-import dev.rondo.cluster.placement.ring.Topology;
 import dev.rondo.cluster.placement.ringchange.ForgetResult;
 import dev.rondo.cluster.placement.ringchange.PlanRefusedException;
+import dev.rondo.cluster.ring.Topology;
 import org.jspecify.annotations.Nullable;
 
 /** The ring changes that an operator can start, and their progress. Thread-safe. */

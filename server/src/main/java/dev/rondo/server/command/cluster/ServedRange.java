@@ -1,6 +1,6 @@
 package dev.rondo.server.command.cluster;
 
-import dev.rondo.cluster.placement.ring.Ring.SlotRange;
+import dev.rondo.cluster.ring.Ring.SlotRange;
 import dev.rondo.server.command.cluster.ClusterReport.KnownNode;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package dev.rondo.server.command.cluster;
 
-import dev.rondo.cluster.placement.ring.Ring.SlotRange;
+import dev.rondo.cluster.ring.Ring.SlotRange;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.resp.RespVersion;

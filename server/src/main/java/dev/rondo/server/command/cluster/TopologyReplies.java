@@ -3,7 +3,7 @@ package dev.rondo.server.command.cluster;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.membership.gossip.Member;
 import dev.rondo.cluster.membership.gossip.MemberState;
-import dev.rondo.cluster.placement.ring.Ring.SlotRange;
+import dev.rondo.cluster.ring.Ring.SlotRange;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.cluster.ClusterReport.KnownNode;
 import dev.rondo.server.command.cluster.SlotMap.Endpoint;

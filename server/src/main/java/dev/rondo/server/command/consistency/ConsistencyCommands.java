@@ -10,7 +10,7 @@ import static dev.rondo.server.command.table.CommandFlag.SKIP_SLOWLOG;
 import static dev.rondo.server.command.table.CommandFlag.STALE;
 import static dev.rondo.server.command.table.CommandGroup.RONDO;
 
-import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.Level;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;

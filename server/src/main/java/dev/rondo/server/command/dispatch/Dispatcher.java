@@ -6,7 +6,7 @@ import static dev.rondo.server.command.table.CommandFlag.ENDS_TRANSACTION;
 import static dev.rondo.server.command.table.CommandFlag.KEEPS_CACHING_FLAG;
 import static dev.rondo.server.command.table.CommandFlag.READONLY;
 
-import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.data.keyspace.Keyspace;
 import dev.rondo.server.command.Bytes;
 import dev.rondo.server.command.CommandException;

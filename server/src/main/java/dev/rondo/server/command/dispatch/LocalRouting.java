@@ -1,6 +1,6 @@
 package dev.rondo.server.command.dispatch;
 
-import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.Consistency;
 import dev.rondo.server.command.replies.ReplyTarget;
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.session.Session;

@@ -1,6 +1,6 @@
 package dev.rondo.server.command.scripting;
 
-import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.Consistency;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.acl.AccessLog.Context;
 import dev.rondo.server.command.CommandException;

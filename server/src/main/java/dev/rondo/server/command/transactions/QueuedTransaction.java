@@ -1,8 +1,8 @@
 package dev.rondo.server.command.transactions;
 
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.async.EarlyReply;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.Keyspace;
 import dev.rondo.cluster.data.keyspace.ReplyBasis;
 import dev.rondo.cluster.data.keyspace.RetryGuard;

@@ -1,6 +1,6 @@
 package dev.rondo.server.command.transactions;
 
-import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.data.keyspace.KeyEvent;
 import dev.rondo.cluster.data.keyspace.Keyspace;
 import dev.rondo.cluster.data.keyspace.Transaction;

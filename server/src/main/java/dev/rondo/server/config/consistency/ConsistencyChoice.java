@@ -1,7 +1,7 @@
 package dev.rondo.server.config.consistency;
 
-import dev.rondo.cluster.data.keyspace.Consistency;
-import dev.rondo.cluster.data.keyspace.Level;
+import dev.rondo.cluster.Consistency;
+import dev.rondo.cluster.Level;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,15 +1,15 @@
 package dev.rondo.server.edge.sentinel;
 
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.membership.gossip.Leadership;
 import dev.rondo.cluster.membership.gossip.LeaseClaim;
 import dev.rondo.cluster.membership.gossip.Member;
 import dev.rondo.cluster.membership.gossip.MembershipView;
 import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.node.Node;
-import dev.rondo.cluster.placement.ring.Ring;
-import dev.rondo.cluster.placement.ring.RingNode;
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ring.RingNode;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.FailoverSettings;
 import java.util.List;

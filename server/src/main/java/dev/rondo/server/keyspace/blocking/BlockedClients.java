@@ -1,8 +1,8 @@
 package dev.rondo.server.keyspace.blocking;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.async.Scheduler;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.replica.PutListener;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.dispatch.Blocking;

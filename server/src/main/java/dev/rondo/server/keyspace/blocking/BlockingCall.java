@@ -1,6 +1,6 @@
 package dev.rondo.server.keyspace.blocking;
 
-import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.Consistency;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.acl.AccessLog.Context;
 import dev.rondo.server.command.CommandException;

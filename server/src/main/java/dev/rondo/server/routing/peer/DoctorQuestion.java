@@ -2,9 +2,9 @@ package dev.rondo.server.routing.peer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Completions;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.request.forward.Forwarder;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.command.CommandException;

@@ -1,10 +1,10 @@
 package dev.rondo.server.routing.peer;
 
+import dev.rondo.cluster.Consistency;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.data.keyspace.BatchLocks;
-import dev.rondo.cluster.data.keyspace.Consistency;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.network.transport.FieldReader;
 import dev.rondo.cluster.network.transport.FieldWriter;
 import dev.rondo.cluster.network.transport.Kind;

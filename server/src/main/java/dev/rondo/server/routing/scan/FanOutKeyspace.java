@@ -1,14 +1,14 @@
 package dev.rondo.server.routing.scan;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Consistency;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Answers;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.async.Loop;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.DelegatingKeyspace;
 import dev.rondo.cluster.data.keyspace.Keyspace;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.replica.RequestBarrier;
 import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.request.quorum.StartingException;

@@ -1,8 +1,8 @@
 package dev.rondo.server.routing.scan;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.async.Completions;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.network.peer.SlotLeases;

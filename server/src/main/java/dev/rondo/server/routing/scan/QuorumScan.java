@@ -1,10 +1,10 @@
 package dev.rondo.server.routing.scan;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.Lists;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.async.Completions;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.network.peer.ClusterState;
 import dev.rondo.cluster.request.quorum.Quorum;
 import dev.rondo.cluster.request.quorum.Requirement;

@@ -1,7 +1,7 @@
 package dev.rondo.server.routing.scan;
 
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.async.Completions;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.Keyspace;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.key.Slots;

@@ -3,9 +3,9 @@ package dev.rondo.server.admin.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.placement.ring.RingNode;
-import dev.rondo.cluster.placement.ring.TokenAllocator;
-import dev.rondo.cluster.placement.ring.Topology;
+import dev.rondo.cluster.ring.RingNode;
+import dev.rondo.cluster.ring.TokenAllocator;
+import dev.rondo.cluster.ring.Topology;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

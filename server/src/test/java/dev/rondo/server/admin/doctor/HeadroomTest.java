@@ -3,9 +3,9 @@ package dev.rondo.server.admin.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.placement.ring.Ring;
-import dev.rondo.cluster.placement.ring.RingNode;
-import dev.rondo.cluster.placement.ring.TokenAllocator;
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ring.RingNode;
+import dev.rondo.cluster.ring.TokenAllocator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

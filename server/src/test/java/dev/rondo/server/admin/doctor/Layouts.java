@@ -2,9 +2,9 @@ package dev.rondo.server.admin.doctor;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.data.keyspace.Level;
-import dev.rondo.cluster.placement.ring.Ring;
+import dev.rondo.cluster.ring.Ring;
 import dev.rondo.server.admin.doctor.Layout.Node;
 import dev.rondo.server.admin.doctor.Layout.State;
 import dev.rondo.server.json.Json;

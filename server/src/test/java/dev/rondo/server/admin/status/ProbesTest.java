@@ -3,11 +3,11 @@ package dev.rondo.server.admin.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.placement.ring.Ring;
-import dev.rondo.cluster.placement.ring.RingNode;
-import dev.rondo.cluster.placement.ring.TokenAllocator;
 import dev.rondo.cluster.region.RegionLag;
 import dev.rondo.cluster.region.Regions;
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ring.RingNode;
+import dev.rondo.cluster.ring.TokenAllocator;
 import dev.rondo.server.admin.doctor.Layout;
 import dev.rondo.server.admin.doctor.Layouts;
 import dev.rondo.server.admin.metrics.AdminServer.Health;

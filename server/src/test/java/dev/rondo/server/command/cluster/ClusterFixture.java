@@ -8,7 +8,7 @@ import dev.rondo.cluster.membership.gossip.Member;
 import dev.rondo.cluster.membership.gossip.MemberState;
 import dev.rondo.cluster.membership.gossip.MembershipView.Status;
 import dev.rondo.cluster.network.transport.NodeAddress;
-import dev.rondo.cluster.placement.ring.Ring.SlotRange;
+import dev.rondo.cluster.ring.Ring.SlotRange;
 import dev.rondo.cluster.upgrade.ClusterVersion;
 import dev.rondo.server.command.cluster.ClusterReport.KnownNode;
 import java.util.ArrayList;

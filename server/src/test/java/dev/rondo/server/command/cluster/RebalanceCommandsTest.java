@@ -3,9 +3,9 @@ package dev.rondo.server.command.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.NodeId;
-import dev.rondo.cluster.placement.ring.Ring;
-import dev.rondo.cluster.placement.ring.RingNode;
-import dev.rondo.cluster.placement.ring.TokenAllocator;
+import dev.rondo.cluster.ring.Ring;
+import dev.rondo.cluster.ring.RingNode;
+import dev.rondo.cluster.ring.TokenAllocator;
 import dev.rondo.server.command.Background;
 import dev.rondo.server.command.CommandHarness;
 import java.util.List;

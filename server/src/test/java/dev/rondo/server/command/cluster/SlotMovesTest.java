@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.cluster.membership.gossip.MemberState;
 import dev.rondo.cluster.membership.gossip.MembershipView.Status;
-import dev.rondo.cluster.placement.ring.Ring.SlotRange;
+import dev.rondo.cluster.ring.Ring.SlotRange;
 import dev.rondo.resp.RespVersion;
 import dev.rondo.server.command.Clients;
 import dev.rondo.server.command.Clients.Client;

@@ -1,7 +1,7 @@
 package dev.rondo.server.command.scripting;
 
 import dev.rondo.cluster.ClusterException;
-import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.data.keyspace.Keyspace;
 import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.cluster.request.scratch.LocalTransaction;

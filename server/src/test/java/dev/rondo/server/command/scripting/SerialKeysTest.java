@@ -2,8 +2,8 @@ package dev.rondo.server.command.scripting;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.data.keyspace.Consistency;
-import dev.rondo.cluster.data.keyspace.Level.Named;
+import dev.rondo.cluster.Consistency;
+import dev.rondo.cluster.Level.Named;
 import dev.rondo.server.config.consistency.ConsistencyChoice;
 import dev.rondo.server.config.consistency.ConsistencyPolicy;
 import dev.rondo.server.config.consistency.ConsistencyRule;

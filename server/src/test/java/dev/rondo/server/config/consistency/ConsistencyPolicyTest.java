@@ -2,9 +2,9 @@ package dev.rondo.server.config.consistency;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.cluster.data.keyspace.Consistency;
-import dev.rondo.cluster.data.keyspace.Level;
-import dev.rondo.cluster.data.keyspace.Level.Named;
+import dev.rondo.cluster.Consistency;
+import dev.rondo.cluster.Level;
+import dev.rondo.cluster.Level.Named;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.rondo.server.edge.net;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.async.Completions;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.Keyspace;
 import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.cluster.data.vectorclock.ClockPruning;

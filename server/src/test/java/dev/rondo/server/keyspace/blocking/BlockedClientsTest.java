@@ -2,8 +2,8 @@ package dev.rondo.server.keyspace.blocking;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.async.Scheduler;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.cluster.data.vectorclock.ClockPruning;
 import dev.rondo.cluster.data.vectorclock.Deletions;

@@ -3,8 +3,8 @@ package dev.rondo.server.keyspace.eviction;
 import static dev.rondo.storage.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.data.keyspace.Change;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.Update;
 import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.cluster.data.vectorclock.ClockPruning;

@@ -3,10 +3,10 @@ package dev.rondo.server.routing.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.cluster.Consistency;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.data.keyspace.BatchLocks;
-import dev.rondo.cluster.data.keyspace.Consistency;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.network.transport.MalformedMessageException;
 import dev.rondo.resp.RequestLimits;
 import dev.rondo.resp.RespVersion;

@@ -1,7 +1,7 @@
 package dev.rondo.server.command.scripting.runtime;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.rondo.cluster.data.keyspace.Consistency;
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.request.scratch.ScratchMemory;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.PostponedLines;

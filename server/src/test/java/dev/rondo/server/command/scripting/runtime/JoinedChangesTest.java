@@ -2,8 +2,8 @@ package dev.rondo.server.command.scripting.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.data.keyspace.Change;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.KeyEvent;
 import dev.rondo.cluster.data.keyspace.KeyEventListener;
 import dev.rondo.cluster.data.keyspace.Transaction;

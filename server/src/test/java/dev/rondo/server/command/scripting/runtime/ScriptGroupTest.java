@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.cluster.ClusterException;
+import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.data.keyspace.Change;
-import dev.rondo.cluster.data.keyspace.Consistency;
 import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.cluster.data.replica.Replica;
 import dev.rondo.cluster.data.vectorclock.ClockPruning;

@@ -2,9 +2,9 @@ package dev.rondo.server.command.scripting.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.cluster.Consistency;
+import dev.rondo.cluster.Level;
 import dev.rondo.cluster.data.keyspace.Change;
-import dev.rondo.cluster.data.keyspace.Consistency;
-import dev.rondo.cluster.data.keyspace.Level;
 import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.cluster.data.keyspace.Update;
 import dev.rondo.cluster.data.replica.Replica;
