@@ -502,6 +502,8 @@
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <reportsDirectory>${project.basedir}/target/surefire-reports</reportsDirectory>
           <systemPropertyVariables>
+            <!-- for RandomSeed.Report -->
+            <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
             <rondo.slow>${rondo.slow}</rondo.slow>
           </systemPropertyVariables>
           <trimStackTrace>false</trimStackTrace>

@@ -51,10 +51,11 @@
             </goals>
             <configuration>
               <includes>
+                <include>META-INF/services/*</include>
                 <include>dev/rondo/storage/Effort.class</include>
                 <include>dev/rondo/storage/Patience.class</include>
                 <include>dev/rondo/storage/Prerequisites.class</include>
-                <include>dev/rondo/storage/RandomSeed.class</include>
+                <include>dev/rondo/storage/RandomSeed*.class</include>
                 <include>dev/rondo/storage/SimilarValues.class</include>
                 <include>dev/rondo/storage/engine/StoreCeilings*.class</include>
                 <include>dev/rondo/storage/version/Format10Notes.class</include>

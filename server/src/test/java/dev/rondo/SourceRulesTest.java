@@ -29,6 +29,20 @@ final class SourceRulesTest {
         List.of(".sleep("));
   }
 
+  /** Benchmarks decide no test. The other exceptions choose a seed, a port or a pause. */
+  @Test
+  void testsSeedTheirRandomNumbers() throws IOException {
+    Pattern exempt =
+        Pattern.compile(
+            "/src/main/|/benchmark/|/(RandomSeed|SimulateMain|LocalNode|ThinkTime|AlterRows)\\.");
+    assertNowhere(
+        file -> !exempt.matcher(ROOT.relativize(file).toString()).find(),
+        "new [\\w.]*(?<!Secure)Random\\((\\)|System\\.|Instant\\.)|ThreadLocalRandom\\.current\\("
+            + "|(?<![\\w.])Math\\.random\\(|RandomGenerator\\.(getDefault|of)\\("
+            + "|\\.shuffle\\(\\w+\\)",
+        List.of("Random", ".random(", ".shuffle("));
+  }
+
   @Test
   void nothingIsLeftForLater() throws IOException {
     List<String> marks = List.of("TO" + "DO", "FIX" + "ME", "X" + "XX");

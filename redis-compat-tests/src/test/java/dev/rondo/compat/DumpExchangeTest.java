@@ -7,6 +7,7 @@ import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.ServerKind;
 import dev.rondo.compat.support.SharedServers;
 import dev.rondo.compat.support.SharesServers;
+import dev.rondo.storage.RandomSeed;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -24,7 +25,7 @@ class DumpExchangeTest {
   void valuesGoFromServerToServer(SharedServers servers) {
     try (RawClient toRedis = servers.get(ServerKind.REDIS).connect();
         RawClient toRondo = servers.get(ServerKind.RONDO).connect()) {
-      SplittableRandom random = new SplittableRandom(7);
+      SplittableRandom random = new SplittableRandom(RandomSeed.get(7));
       for (String write : List.of("HSET", "SADD", "RPUSH", "ZADD")) {
         for (int size : SIZES) {
           List<String> command = command(write, size, random);
@@ -40,8 +41,8 @@ class DumpExchangeTest {
     try (RawClient toRedis = servers.get(ServerKind.REDIS).connect();
         RawClient toRondo = servers.get(ServerKind.RONDO).connect()) {
       for (int size : SIZES) {
-        exchangeStream(size, new SplittableRandom(size), toRedis, toRondo);
-        exchangeStream(size, new SplittableRandom(size), toRondo, toRedis);
+        exchangeStream(size, new SplittableRandom(RandomSeed.get(size)), toRedis, toRondo);
+        exchangeStream(size, new SplittableRandom(RandomSeed.get(size)), toRondo, toRedis);
       }
     }
   }

@@ -7,6 +7,7 @@ import dev.rondo.compat.support.ReusesCluster;
 import dev.rondo.compat.support.RondoCluster;
 import dev.rondo.compat.support.RondoProcess;
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.RandomSeed;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -58,7 +59,7 @@ class LargeCollectionsTest {
   void survivesTheLossOfANodeAndOfAll() {
     Map<String, String> hash = new HashMap<>();
     Map<String, Double> scores = new HashMap<>();
-    Random random = new Random(3);
+    Random random = new Random(RandomSeed.get(3));
     try (Jedis jedis = connect(0)) {
       fill(jedis, hash, scores);
       cluster().node(2).kill9();

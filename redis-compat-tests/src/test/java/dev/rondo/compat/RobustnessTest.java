@@ -10,6 +10,7 @@ import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.RondoProcess;
 import dev.rondo.compat.support.ServerKind;
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.RandomSeed;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,7 +83,7 @@ class RobustnessTest extends AgainstEachServer {
 
   @Test
   void randomBytes() {
-    SplittableRandom random = new SplittableRandom(1);
+    SplittableRandom random = new SplittableRandom(RandomSeed.get());
     for (int i = 0; i < 300; i++) {
       try (RawClient client = server().connect()) {
         sendIgnoringClose(client, randomRequest(random));

@@ -8,6 +8,7 @@ import dev.rondo.compat.support.RedisUnderTest;
 import dev.rondo.compat.support.Reply;
 import dev.rondo.compat.support.RondoProcess;
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.RandomSeed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.StandardSocketOptions;
@@ -259,7 +260,7 @@ class SmallMemoryTest {
 
   @Test
   void randomBytesFromManyConnections() throws IOException {
-    SplittableRandom random = new SplittableRandom(7);
+    SplittableRandom random = new SplittableRandom(RandomSeed.get(7));
     for (int i = 0; i < Effort.of(600, 2_000); i++) {
       byte[] bytes = new byte[random.nextInt(1, 10_000)];
       random.nextBytes(bytes);

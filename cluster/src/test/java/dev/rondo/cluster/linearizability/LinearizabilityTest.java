@@ -16,6 +16,7 @@ import static dev.rondo.cluster.linearizability.Command.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.RandomSeed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -304,7 +305,8 @@ final class LinearizabilityTest {
   void agreesWithTryingAllOrders() {
     int linearizable = 0;
     int histories = Effort.of(1_000, 5_000);
-    for (int seed = 0; seed < histories; seed++) {
+    long firstSeed = RandomSeed.get(0);
+    for (long seed = firstSeed; seed < firstSeed + histories; seed++) {
       List<Call> history = randomHistory(new SplittableRandom(seed));
       boolean hasOrder = hasOrder(history, KeyState.ABSENT);
       linearizable += hasOrder ? 1 : 0;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.upgrade.ClusterVersion;
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.RandomSeed;
 import dev.rondo.storage.key.Slots;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -130,7 +131,7 @@ class RingCodecTest {
   @Test
   void changedBytesAreRingOrRefused() {
     byte[] bytes = RingCodec.encode(FIVE_NODES);
-    Random random = new Random(5);
+    Random random = new Random(RandomSeed.get(5));
     int refused = 0;
     for (int i = 0; i < Effort.of(300, 3_000); i++) {
       byte[] changed = bytes.clone();

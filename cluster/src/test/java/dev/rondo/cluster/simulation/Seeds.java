@@ -1,6 +1,7 @@
 package dev.rondo.cluster.simulation;
 
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.RandomSeed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -13,8 +14,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one scenario under many seeds. With the system property {@value #PROPERTY} it runs that seed
- * alone.
+ * Runs one scenario under many seeds. With the system property {@value #PROPERTY}, or else {@value
+ * RandomSeed#PROPERTY}, it runs that seed alone.
  */
 public final class Seeds {
   /** The seed to run, or several with commas between them. */
@@ -93,7 +94,7 @@ public final class Seeds {
             }
           }
         };
-    String only = System.getProperty(PROPERTY);
+    String only = System.getProperty(PROPERTY, System.getProperty(RandomSeed.PROPERTY));
     int last = Integer.getInteger(COUNT_PROPERTY, count.seeds);
     if (only != null) {
       Stream.of(only.split(",")).mapToLong(Long::parseLong).forEach(play);

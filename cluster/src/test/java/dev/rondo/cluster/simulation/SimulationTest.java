@@ -10,11 +10,13 @@ import dev.rondo.cluster.network.transport.Inbox;
 import dev.rondo.cluster.network.transport.Message;
 import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.cluster.network.transport.WriteMessages;
+import dev.rondo.storage.RandomSeed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 /** The simulator itself: a test is worth what its world is. */
 final class SimulationTest {
@@ -171,6 +173,7 @@ final class SimulationTest {
   }
 
   @Test
+  @DisabledIfSystemProperty(named = RandomSeed.PROPERTY, matches = ".*")
   void failureReportsSeed() {
     assertThatThrownBy(() ->
             Seeds.run(

@@ -2,6 +2,7 @@ package dev.rondo.compat.faults;
 
 import dev.rondo.compat.support.RawClient;
 import dev.rondo.compat.support.Reply;
+import dev.rondo.storage.RandomSeed;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -50,7 +51,7 @@ final class Transfers implements AutoCloseable {
   }
 
   private void work(int number) {
-    RandomGenerator random = new SplittableRandom(number);
+    RandomGenerator random = new SplittableRandom(RandomSeed.get(0) + number);
     for (int turn = number; !isClosed; turn++) {
       try (RawClient client = RawClient.connect(nodes.get(turn % nodes.size()), LIMIT)) {
         while (!isClosed && transfer(client, random)) {

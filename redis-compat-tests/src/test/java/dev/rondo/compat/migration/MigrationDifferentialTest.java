@@ -64,7 +64,7 @@ class MigrationDifferentialTest {
     return IntStream.iterate(0, i -> i < kinds.length || System.nanoTime() < endNanos, i -> i + 1)
         .mapToObj(i -> {
           Kind kind = kinds[i % kinds.length];
-          long seed = RandomSeed.get(1L + i, !SOAK.isZero());
+          long seed = Long.getLong(RandomSeed.PROPERTY, RandomSeed.get(1, !SOAK.isZero()) + i);
           return DynamicTest.dynamicTest(kind + ", seed " + seed, () -> migrate(kind, seed));
         });
   }

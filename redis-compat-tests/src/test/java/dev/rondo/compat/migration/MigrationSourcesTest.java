@@ -212,7 +212,7 @@ class MigrationSourcesTest {
   @Test
   void backupBecomesADumpThatRedisLoadsAndImportSelectsFrom() throws IOException {
     try (RandomTraffic traffic =
-            new RandomTraffic(new Random(1), List.of(rondo), List.of(0, 1, 5));
+            new RandomTraffic(new Random(RandomSeed.get()), List.of(rondo), List.of(0, 1, 5));
         RawClient client = rondo.connect()) {
       traffic.send(1_000);
       traffic.awaitExpiries();

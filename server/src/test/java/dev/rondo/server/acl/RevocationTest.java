@@ -9,6 +9,7 @@ import dev.rondo.server.metadata.Metadata;
 import dev.rondo.server.metadata.MetadataCodec;
 import dev.rondo.server.metadata.Namespace;
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.RandomSeed;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -210,7 +211,8 @@ final class RevocationTest {
 
   @Test
   void inRandomHistoriesOnlyAGrantThatHasSeenARevocationUndoesIt() throws RuleException {
-    for (int seed = 0; seed < Effort.of(150, 5000); seed++) {
+    long firstSeed = RandomSeed.get(0);
+    for (long seed = firstSeed; seed < firstSeed + Effort.of(150, 5000); seed++) {
       Random random = new Random(seed);
       List<Node> nodes =
           IntStream.range(1, 5).mapToObj(i -> new Node(i, random.nextInt(9000))).toList();

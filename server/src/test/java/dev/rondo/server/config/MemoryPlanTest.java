@@ -3,6 +3,7 @@ package dev.rondo.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.storage.RandomSeed;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -50,7 +51,7 @@ class MemoryPlanTest {
     long largest = 1L << 40;
     return LongStream.concat(
         LongStream.of(smallest, smallest + 1, largest),
-        new Random(7).longs(100, smallest, largest));
+        new Random(RandomSeed.get(7)).longs(100, smallest, largest));
   }
 
   @ParameterizedTest

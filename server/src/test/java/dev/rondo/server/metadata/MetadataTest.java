@@ -3,6 +3,7 @@ package dev.rondo.server.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.storage.RandomSeed;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -72,7 +73,7 @@ final class MetadataTest {
 
   @Test
   void mergingIsCommutativeAssociativeAndIdempotent() {
-    SplittableRandom random = new SplittableRandom(42);
+    SplittableRandom random = new SplittableRandom(RandomSeed.get(42));
     for (int i = 0; i < 400; i++) {
       Items a = random(random);
       Items b = random(random);

@@ -2,6 +2,7 @@ package dev.rondo.storage.bytes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.RandomSeed;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -10,7 +11,7 @@ class ShortKeysTest {
   @Test
   void ordersAsArraysDoesAtEveryLengthAndPlaceOfADifference() {
     byte[] values = {0, 1, Byte.MAX_VALUE, Byte.MIN_VALUE, -1};
-    SplittableRandom random = new SplittableRandom(1);
+    SplittableRandom random = new SplittableRandom(RandomSeed.get());
     for (int round = 0; round < 20_000; round++) {
       byte[] bytes = new byte[40];
       for (int i = 0; i < bytes.length; i++) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import dev.rondo.storage.Patience;
+import dev.rondo.storage.RandomSeed;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bodies.BodyLog;
 import dev.rondo.storage.bodies.BodyRecord;
@@ -212,7 +213,7 @@ class BodyCollectorTest {
   void censusAndMovesBesideAWriterLoseNothing() {
     CompletableFuture<?> writes =
         CompletableFuture.runAsync(() -> {
-          Random random = new Random(1);
+          Random random = new Random(RandomSeed.get());
           for (int i = 0; i < 5000; i++) {
             int row = random.nextInt(1 + random.nextInt(KEYS)); // some are seldom written
             store.set("k" + row, row + DATA);

@@ -4,6 +4,7 @@ import static dev.rondo.storage.engine.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.RandomSeed;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.StoreSettings.Fsync;
@@ -97,7 +98,7 @@ class ConcurrencyTest {
     AtomicBoolean running = new AtomicBoolean(true);
     List<Runnable> works = new ArrayList<>();
     for (int t = 0; t < 4; t++) {
-      Random random = new Random(t);
+      Random random = new Random(RandomSeed.get(0) + t);
       works.add(() -> {
         for (int i = 0; i < 2000; i++) {
           Key from = accounts.get(random.nextInt(10));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.RandomSeed;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bodies.BodyLog;
 import dev.rondo.storage.commit.ControlledSink;
@@ -417,7 +418,7 @@ class HeadsAndBodiesTest {
     keys.forEach(key -> store.set(key, key + ";"));
     CompletableFuture<Void> writing =
         CompletableFuture.runAsync(() -> {
-          Random random = new Random(1);
+          Random random = new Random(RandomSeed.get());
           for (int i = 1; i <= Effort.of(3_000, 6000); i++) {
             Key key = keys.get(random.nextInt(keys.size()));
             store.set(key, (key + "-" + i + ";").repeat(1 + random.nextInt(200)));

@@ -5,6 +5,7 @@ import static dev.rondo.storage.engine.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.RandomSeed;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.rows.ChunkScanner;
@@ -69,7 +70,7 @@ class ScanTest {
 
   @Test
   void databasesThatShareSlotsAreScannedWhileTheirKeysComeAndGo() {
-    Random random = new Random(1);
+    Random random = new Random(RandomSeed.get());
     Set<Key> present = new HashSet<>();
     for (int round = 0; round < Effort.of(16, 40); round++) {
       for (int i = 0; i < 60; i++) {

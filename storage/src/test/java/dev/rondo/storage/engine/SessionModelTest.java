@@ -47,10 +47,8 @@ class SessionModelTest {
   private TestStore store;
 
   static LongStream seeds() {
-    Long only = Long.getLong("rondo.seed");
-    return only != null
-        ? LongStream.of(only)
-        : LongStream.range(0, Long.getLong("rondo.rounds", Effort.of(1, 4)));
+    long firstSeed = RandomSeed.get(0);
+    return LongStream.range(firstSeed, firstSeed + Long.getLong("rondo.rounds", Effort.of(1, 4)));
   }
 
   private void open(Path path) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.RandomSeed;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.tree.Edit;
@@ -165,7 +166,7 @@ class RangeDifferenceTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 2000, 1 << 20})
   void copiedSortedSetHasAllRanks(int memoryBytes) {
-    Random random = new Random(memoryBytes);
+    Random random = new Random(RandomSeed.get(memoryBytes));
     ElementEdits edits = new ElementEdits();
     IntStream.range(0, 500).forEach(i -> edits.put(key(i), Scores.encode(random.nextInt(100))));
     Entry original = edited(ABSENT, 1, DataType.SORTED_SET, edits);

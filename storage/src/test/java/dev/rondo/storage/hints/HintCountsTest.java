@@ -3,6 +3,7 @@ package dev.rondo.storage.hints;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.RandomSeed;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -10,7 +11,8 @@ import org.junit.jupiter.api.Test;
 class HintCountsTest {
   @Test
   void countsAsAMapOfAllHintsDoes() {
-    for (long seed = 1; seed <= Effort.of(8, 50); seed++) {
+    long firstSeed = RandomSeed.get();
+    for (long seed = firstSeed; seed < firstSeed + Effort.of(8, 50); seed++) {
       Random random = new Random(seed);
       HintCounts counts = new HintCounts();
       TreeMap<Long, Long> model = new TreeMap<>();
@@ -41,7 +43,7 @@ class HintCountsTest {
   @Test
   void bytesOfUnequalHintsAreExactWhenTheirBlockIsGone() {
     HintCounts counts = new HintCounts();
-    Random random = new Random(3);
+    Random random = new Random(RandomSeed.get(3));
     long last = 0;
     for (int i = 1; i <= 2000; i++) {
       last = random.nextInt(10_000);

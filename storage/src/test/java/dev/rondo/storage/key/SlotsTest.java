@@ -2,6 +2,7 @@ package dev.rondo.storage.key;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.RandomSeed;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,7 @@ class SlotsTest {
 
   @Test
   void equalsTheChecksumComputedBitByBit() {
-    Random random = new Random(1);
+    Random random = new Random(RandomSeed.get());
     for (int length = 0; length < 200; length++) {
       byte[] key = new byte[length];
       int crc = 0;

@@ -2,6 +2,7 @@ package dev.rondo.storage.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.RandomSeed;
 import dev.rondo.storage.key.Key;
 import java.util.Arrays;
 import java.util.Random;
@@ -14,7 +15,7 @@ class HeadTest {
 
   @Test
   void belongsToNoKeyThatDiffersInAByteInLengthOrInDatabase() {
-    Random random = new Random(1);
+    Random random = new Random(RandomSeed.get());
     for (int length = 0; length <= 40; length++) {
       byte[] bytes = new byte[length];
       random.nextBytes(bytes);

@@ -4,6 +4,7 @@ import static dev.rondo.storage.engine.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.storage.ManualClock;
+import dev.rondo.storage.RandomSeed;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.entry.Body;
@@ -27,6 +28,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -369,12 +371,13 @@ class RowMemoryTest {
   @Test
   void handsOutDuePlacesInTheirOrder() {
     ExpiryQueue queue = new ExpiryQueue();
-    new Random(1).longs(1000, 0, 500).forEach(millis -> queue.add(millis, (int) millis + 1));
+    long[] times = new Random(RandomSeed.get()).longs(1000, 0, 500).toArray();
+    Arrays.stream(times).forEach(millis -> queue.add(millis, (int) millis + 1));
 
     List<ExpiryQueue.Place> due =
         Stream.generate(() -> queue.take(400)).takeWhile(Objects::nonNull).toList();
 
-    assertThat(due).hasSize((int) new Random(1).longs(1000, 0, 500).filter(at -> at < 400).count());
+    assertThat(due).hasSize((int) Arrays.stream(times).filter(at -> at < 400).count());
     assertThat(due).isSortedAccordingTo(Comparator.comparingLong(ExpiryQueue.Place::millis));
     assertThat(due).allMatch(place -> place.rowHash() == place.millis() + 1);
   }

@@ -3,6 +3,7 @@ package dev.rondo.storage.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.storage.RandomSeed;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.bytes.ByteCursor;
 import dev.rondo.storage.key.Key;
@@ -46,7 +47,7 @@ class RowKeyTest {
 
   @Test
   void rowsStandInTheOrderOfCursors() {
-    Random random = new Random(1);
+    Random random = new Random(RandomSeed.get());
     for (int i = 0; i < 10_000; i++) {
       byte[] one = RowKey.encode(key(random.nextInt(3), "k" + random.nextInt(5000)));
       byte[] other = RowKey.encode(key(random.nextInt(3), "k" + random.nextInt(5000)));

@@ -3,6 +3,7 @@ package dev.rondo.storage.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.storage.RandomSeed;
 import dev.rondo.storage.StoreException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -102,7 +103,7 @@ class StreamFormatTest {
 
   @Test
   void ascendingKeysAreAscendingIds() {
-    Random random = new Random(1);
+    Random random = new Random(RandomSeed.get());
     List<StreamId> ids = new ArrayList<>(List.of(StreamId.MIN, StreamId.MAX));
     for (int i = 0; i < 200; i++) {
       ids.add(new StreamId(random.nextLong() >> random.nextInt(64), random.nextLong()));

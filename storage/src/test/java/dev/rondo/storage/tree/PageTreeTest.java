@@ -80,7 +80,7 @@ class PageTreeTest {
                 .mapToObj(run::value)
                 .map(ofValue)
                 .reduce(Summary.NONE, Summary::plus);
-    Random random = new Random(1);
+    Random random = new Random(RandomSeed.get());
     PageTree tree = PageTree.empty(measure);
     for (int step = 0; step < Effort.of(1_000, 3000); step++) {
       byte[] value = {(byte) random.nextInt(128), (byte) random.nextInt(128)};
@@ -130,7 +130,7 @@ class PageTreeTest {
 
   @Test
   void severalEditsOfALeafKeepItsSummaryAndEarlierTrees() {
-    Random random = new Random(2);
+    Random random = new Random(RandomSeed.get(2));
     PageTree tree = PageTree.empty(Measure.COUNT);
     for (int step = 0; step < 1000; step++) {
       PageTree before = tree;
@@ -164,8 +164,8 @@ class PageTreeTest {
 
   @Test
   void behavesLikeAMap() {
-    for (int round = 0; round < Effort.of(3, 30); round++) {
-      long seed = RandomSeed.get();
+    for (int round = 0; round < Effort.of(1, 30); round++) {
+      long seed = RandomSeed.get() + round;
       try {
         behavesLikeAMap(new Random(seed));
       } catch (AssertionError | RuntimeException e) {
@@ -211,7 +211,7 @@ class PageTreeTest {
 
   @Test
   void appendedRangesMakeTheSameTree() {
-    Random random = new Random(3);
+    Random random = new Random(RandomSeed.get(3));
     NavigableMap<Integer, String> model = new TreeMap<>();
     PageTree original = PageTree.empty(Measure.COUNT);
     // the second edit puts megabytes between the elements of one leaf

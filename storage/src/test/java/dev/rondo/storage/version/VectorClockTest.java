@@ -4,6 +4,7 @@ import static dev.rondo.storage.version.VectorClock.EMPTY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.storage.RandomSeed;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.version.VectorClock.Order;
 import java.util.Arrays;
@@ -101,7 +102,7 @@ class VectorClockTest {
 
   @Test
   void mergeIsTheLeastClockAfterBoth() {
-    Random random = new Random(42);
+    Random random = new Random(RandomSeed.get(42));
     for (int i = 0; i < 20_000; i++) {
       VectorClock a = anyClock(random);
       VectorClock b = anyClock(random);

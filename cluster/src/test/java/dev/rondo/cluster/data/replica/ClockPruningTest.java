@@ -9,6 +9,7 @@ import dev.rondo.cluster.data.vectorclock.Deletions;
 import dev.rondo.cluster.data.vectorclock.GenerationRules;
 import dev.rondo.cluster.data.vectorclock.Versioning;
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.RandomSeed;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
@@ -169,7 +170,8 @@ class ClockPruningTest {
   @Test
   void prunedClocksGiveSameResults() {
     int shortened = 0;
-    for (long seed = 1; seed <= HISTORIES; seed++) {
+    long firstSeed = RandomSeed.get();
+    for (long seed = firstSeed; seed < firstSeed + HISTORIES; seed++) {
       History pruned = new History(seed, SHORT, 150);
       History whole = new History(seed, NEVER, 150);
       assertThat(pruned.shown()).as("seed %s", seed).isEqualTo(whole.shown());
@@ -182,7 +184,8 @@ class ClockPruningTest {
   /** The laws hold for whatever versions there are, also for very old ones. */
   @Test
   void mergeIsCommutativeAssociativeAndIdempotent() {
-    for (long seed = 1; seed <= HISTORIES; seed++) {
+    long firstSeed = RandomSeed.get();
+    for (long seed = firstSeed; seed < firstSeed + HISTORIES; seed++) {
       History history = new History(seed, (seed & 1) == 0 ? SHORT : NEVER, 60);
       Random random = new Random(seed);
       for (int i = 0; i < 60; i++) {

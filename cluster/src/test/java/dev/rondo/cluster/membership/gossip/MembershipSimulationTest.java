@@ -8,6 +8,7 @@ import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.cluster.simulation.LinkQuality;
 import dev.rondo.cluster.simulation.Seeds;
 import dev.rondo.cluster.simulation.Simulation;
+import dev.rondo.storage.RandomSeed;
 import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -269,7 +270,8 @@ final class MembershipSimulationTest {
 
   @Test
   void sameSeedGivesSameCourse() {
-    for (long seed = 1; seed <= 5; seed++) {
+    long firstSeed = RandomSeed.get();
+    for (long seed = firstSeed; seed < firstSeed + 5; seed++) {
       assertThat(course(seed)).isEqualTo(course(seed));
     }
     assertThat(course(1)).isNotEqualTo(course(2));

@@ -11,6 +11,7 @@ import dev.rondo.cluster.membership.gossip.GossipPacket.State;
 import dev.rondo.cluster.network.transport.MalformedMessageException;
 import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.cluster.upgrade.ClusterVersion;
+import dev.rondo.storage.RandomSeed;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -348,7 +349,7 @@ final class PacketCodecTest {
 
   @Test
   void randomBytesAreReadOrRefused() {
-    SplittableRandom random = new SplittableRandom(42);
+    SplittableRandom random = new SplittableRandom(RandomSeed.get(42));
     int refused = 0;
     for (int i = 0; i < 20_000; i++) {
       byte[] packet = bytes(ALL.get(random.nextInt(ALL.size())));

@@ -18,6 +18,7 @@ import dev.rondo.cluster.network.transport.Message.Gossip;
 import dev.rondo.cluster.network.transport.Message.Status;
 import dev.rondo.cluster.network.transport.NodeAddress;
 import dev.rondo.cluster.network.transport.WriteMessages.HintsDelivered;
+import dev.rondo.storage.RandomSeed;
 import dev.rondo.storage.StoreException;
 import dev.rondo.storage.store.Store.Commit;
 import dev.rondo.storage.store.Store.CommitListener;
@@ -179,7 +180,7 @@ final class HostileBusTest {
   @Test
   void garbageIsDisconnected() throws IOException {
     TestNode one = start(node(1));
-    Random random = new Random(11);
+    Random random = new Random(RandomSeed.get(11));
     List<byte[]> openings = new ArrayList<>();
     openings.add("GET / HTTP/1.1\r\n\r\n".getBytes(US_ASCII));
     openings.add("*1\r\n$4\r\nPING\r\n".getBytes(US_ASCII));

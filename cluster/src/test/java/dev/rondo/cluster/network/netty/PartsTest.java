@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.cluster.network.netty.Refusal.Reason;
 import dev.rondo.cluster.network.transport.NodeAddress;
+import dev.rondo.storage.RandomSeed;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 final class PartsTest {
   @Test
   void backoffDoublesUpToLimitAndResets() {
-    Backoff backoff = new Backoff(10, 70, new Random(3));
+    Backoff backoff = new Backoff(10, 70, new Random(RandomSeed.get(3)));
     for (long ceiling : new long[] {10, 20, 40, 70, 70}) {
       assertThat(backoff.nextMillis()).isBetween(ceiling - ceiling / 2, ceiling);
     }

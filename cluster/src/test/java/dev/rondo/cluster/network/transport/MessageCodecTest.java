@@ -34,6 +34,7 @@ import dev.rondo.cluster.network.transport.WriteMessages.Write;
 import dev.rondo.cluster.network.transport.WriteMessages.WriteReply;
 import dev.rondo.cluster.simulation.Frames;
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.RandomSeed;
 import dev.rondo.storage.key.Key;
 import java.lang.reflect.RecordComponent;
 import java.nio.ByteBuffer;
@@ -261,7 +262,7 @@ final class MessageCodecTest {
 
   @Test
   void messagesAreReadBack() {
-    Random random = new Random(20240607);
+    Random random = new Random(RandomSeed.get(20240607));
     for (int i = 0; i < Effort.of(1_000, 20_000); i++) {
       Message message = randomMessage(random);
       Frame frame = MessageCodec.frame(message);
@@ -281,7 +282,7 @@ final class MessageCodecTest {
   /** Whatever comes, it is a message or it is refused; nothing else is thrown. */
   @Test
   void malformedBytesAreRefused() {
-    Random random = new Random(7);
+    Random random = new Random(RandomSeed.get(7));
     int refused = 0;
     for (int i = 0; i < Effort.of(4_000, 50_000); i++) {
       Frame frame = MessageCodec.frame(randomMessage(random));

@@ -6,6 +6,7 @@ import dev.rondo.cluster.NodeId;
 import dev.rondo.cluster.network.transport.LeaseMessages.ForLeases;
 import dev.rondo.cluster.network.transport.LeaseMessages.LeaseRenewal;
 import dev.rondo.cluster.network.transport.LeaseMessages.LeaseRequest;
+import dev.rondo.storage.RandomSeed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -65,7 +66,7 @@ final class RenewalsTest {
    */
   @Test
   void renewalIsRestoredExactlyOrNotAtAll() {
-    Random random = new Random(1);
+    Random random = new Random(RandomSeed.get());
     List<Sent> network = new ArrayList<>();
     long incarnation = 1;
     long number = 1_000_000;

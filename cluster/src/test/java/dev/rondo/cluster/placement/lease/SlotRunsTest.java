@@ -3,6 +3,7 @@ package dev.rondo.cluster.placement.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.storage.RandomSeed;
 import dev.rondo.storage.key.Slots;
 import java.util.BitSet;
 import java.util.HexFormat;
@@ -23,7 +24,7 @@ final class SlotRunsTest {
 
   @Test
   void anySlotsAreReadBack() {
-    Random random = new Random(3);
+    Random random = new Random(RandomSeed.get(3));
     for (int density = 0; density <= 16; density++) {
       BitSet slots = new BitSet();
       for (int slot = 0; slot < Slots.COUNT; slot++) {

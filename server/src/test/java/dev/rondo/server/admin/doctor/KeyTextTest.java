@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.json.Json;
 import dev.rondo.server.json.JsonReader;
+import dev.rondo.storage.RandomSeed;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +21,7 @@ class KeyTextTest {
   @Test
   void everyKeySurvivesItsTextAndJson() {
     byte[] letters = {'\\', 'x', '4', '"', 0, (byte) 0xc3, (byte) 0xa9, (byte) 0xc2, (byte) 0xa0};
-    SplittableRandom random = new SplittableRandom(1);
+    SplittableRandom random = new SplittableRandom(RandomSeed.get());
     for (int i = 0; i < 5000; i++) {
       byte[] key = new byte[random.nextInt(7)];
       for (int at = 0; at < key.length; at++) {

@@ -3,6 +3,7 @@ package dev.rondo.server.admin.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.admin.metrics.LatencyDistribution.Bin;
+import dev.rondo.storage.RandomSeed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -24,7 +25,8 @@ class LatencyHistogramTest {
 
   @Test
   void knowsADurationToAnEighth() {
-    LongStream.concat(LongStream.of(128, LONGEST), new Random(7).longs(1000, 128, LONGEST))
+    Random random = new Random(RandomSeed.get(7));
+    LongStream.concat(LongStream.of(128, LONGEST), random.longs(1000, 128, LONGEST))
         .forEach(
             nanos -> assertThat(of(nanos).percentileNanos(50)).isBetween(nanos, nanos + nanos / 8));
   }

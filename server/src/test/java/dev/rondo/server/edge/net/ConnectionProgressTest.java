@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.command.Invocation;
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.RandomSeed;
 import dev.rondo.storage.store.Store.Commit;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,9 +28,8 @@ final class ConnectionProgressTest {
 
   @Test
   void everyRequestGetsAReplyOrAClosedConnection() {
-    Long only = Long.getLong("rondo.seed");
-    LongStream seeds =
-        only == null ? LongStream.range(0, Effort.of(200, 3000)) : LongStream.of(only);
+    long firstSeed = RandomSeed.get(0);
+    LongStream seeds = LongStream.range(firstSeed, firstSeed + Effort.of(200, 3000));
     seeds.forEach(seed -> {
       try (Scenario scenario = new Scenario(seed)) {
         scenario.run();

@@ -2,6 +2,7 @@ package dev.rondo.server.redis.rdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.RandomSeed;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -40,7 +41,7 @@ class LzfTest {
 
   @Test
   void restoresWhatItCompressed() {
-    Random random = new Random(1);
+    Random random = new Random(RandomSeed.get());
     int compressedCount = 0;
     for (int i = 0; i < 5_000; i++) {
       byte[] input = sample(random);

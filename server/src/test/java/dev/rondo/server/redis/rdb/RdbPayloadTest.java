@@ -11,6 +11,7 @@ import dev.rondo.server.redis.rdb.RestoredValue.SortedSetValue;
 import dev.rondo.server.redis.rdb.RestoredValue.StreamValue;
 import dev.rondo.server.redis.rdb.RestoredValue.StringValue;
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.RandomSeed;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.stream.StreamId;
 import dev.rondo.storage.stream.StreamMetadata;
@@ -228,7 +229,7 @@ class RdbPayloadTest {
 
   @Test
   void dumpedValuesAreRestored() {
-    Random random = new Random(42);
+    Random random = new Random(RandomSeed.get(42));
     for (int i = 0; i < 5_000; i++) {
       byte[] value = LzfTest.sample(random);
       assertThat(restored(version10.dump(new StringValue(value)))).isEqualTo(value);
@@ -310,7 +311,7 @@ class RdbPayloadTest {
 
   @Test
   void damagedBodiesAreRefusedOrRestoredWithinBounds() {
-    Random random = new Random(7);
+    Random random = new Random(RandomSeed.get(7));
     for (int i = 0; i < Effort.of(3_000, 20_000); i++) {
       byte[] dump = version10.dump(new StringValue(LzfTest.sample(random)));
       byte[] body = Arrays.copyOf(dump, dump.length - 10);

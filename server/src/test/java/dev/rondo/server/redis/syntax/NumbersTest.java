@@ -3,6 +3,7 @@ package dev.rondo.server.redis.syntax;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.storage.RandomSeed;
 import java.nio.charset.StandardCharsets;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
@@ -15,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NumbersTest {
   @Test
   void plainDecimalsAreRoundedAsByJava() {
-    SplittableRandom random = new SplittableRandom(1);
+    SplittableRandom random = new SplittableRandom(RandomSeed.get());
     for (int i = 0; i < 50_000; i++) {
       String digits =
           "0".repeat(random.nextInt(3)) + (random.nextLong(Long.MAX_VALUE) >> random.nextInt(63));

@@ -20,6 +20,7 @@ import dev.rondo.server.session.OwnChange;
 import dev.rondo.server.session.SubscriptionKind;
 import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.Effort;
+import dev.rondo.storage.RandomSeed;
 import dev.rondo.storage.WriteOutcome;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Elements;
@@ -427,7 +428,7 @@ final class ForwardCodecTest {
 
   @Test
   void brokenBytesGiveAnExceptionOfTheirOwnOrARequest() {
-    Random random = new Random(1);
+    Random random = new Random(RandomSeed.get());
     byte[] whole = ForwardCodec.encode(TRANSACTION);
     for (int length = 0; length < whole.length; length++) {
       byte[] cut = Arrays.copyOf(whole, length);
