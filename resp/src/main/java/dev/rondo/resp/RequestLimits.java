@@ -26,12 +26,10 @@ public record RequestLimits(long maxBulkBytes, int maxArguments, long maxRequest
     }
   }
 
-  /** These limits with another {@link #maxBulkBytes}. */
   public RequestLimits withMaxBulkBytes(long bytes) {
     return new RequestLimits(bytes, maxArguments, maxRequestBytes);
   }
 
-  /** These limits with another {@link #maxRequestBytes}. */
   public RequestLimits withMaxRequestBytes(long bytes) {
     return new RequestLimits(maxBulkBytes, maxArguments, bytes);
   }

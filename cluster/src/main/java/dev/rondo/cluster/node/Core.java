@@ -36,7 +36,7 @@ final class Core {
   private static final Logger LOG = LoggerFactory.getLogger(Core.class);
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  /** After so many request timeouts, all earlier writes have arrived or became hints. */
+  /** The number of request timeouts after which all earlier writes have arrived or are hints. */
   private static final int NEW_FOR_TIMEOUTS = 3;
 
   /** After this time, requests no longer wait for a node that is not live. */

@@ -192,7 +192,7 @@ final class Scope {
       NodeId target = new NodeId(actor);
       if (state.region() == 0 || members.contains(target)) {
         slots.or(hints.slots(actor));
-        mayBeAny |= HintDelivery.isRegion(target); // its stream has further rows in memory
+        mayBeAny |= HintDelivery.isRegion(target); // a region's stream has further rows in memory
       }
     }
     if (mayBeAny) {

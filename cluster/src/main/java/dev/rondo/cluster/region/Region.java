@@ -44,7 +44,7 @@ public final class Region {
     return name;
   }
 
-  /** Its name in vector clocks and messages; positive. */
+  /** The region's name in vector clocks and messages; positive. */
   public int number() {
     return number;
   }
@@ -63,7 +63,7 @@ public final class Region {
     return placements;
   }
 
-  /** Its replicas of a slot, in the order of the ring. */
+  /** The region's replicas of a slot, in the order of the ring. */
   public List<NodeId> replicas(int slot) {
     return bySlot.get(slot);
   }

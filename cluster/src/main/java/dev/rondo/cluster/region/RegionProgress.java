@@ -384,7 +384,7 @@ public final class RegionProgress {
   private long quietMillis(Doubt doubt) {
     Confirmations services = uses.confirmations();
     if (doubt.sender().equals(state.self())) {
-      return 0; // its own writes need no confirmation
+      return 0; // this node's own writes need no confirmation
     } else if (doubt.scope() == Watermarks.CLUSTER) {
       return services.ofCluster().quietMillis(doubt.sender());
     }

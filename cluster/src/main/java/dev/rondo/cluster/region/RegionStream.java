@@ -240,7 +240,7 @@ final class RegionStream {
     WriteRecord record = row == null ? null : WriteRecord.of(new KeyedRow(item.key, row));
     synchronized (this) {
       if (record == null) {
-        backlog.remove(item); // it was flushed
+        backlog.remove(item); // the row was flushed
         return;
       }
       backlog.resize(item, record.size());

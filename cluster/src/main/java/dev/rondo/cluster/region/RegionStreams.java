@@ -195,7 +195,7 @@ public final class RegionStreams {
             () -> {
               Region present = state.regions().find(each -> each.number() == region.number());
               if (present == null) {
-                done.success(Done.DONE); // it has left the ring, or is the only one
+                done.success(Done.DONE); // the region has left the ring, or is the only one
               } else if (timers.deadlineIn(RETRY_MILLIS) - deadlineNanos < 0) {
                 timers.later(
                     RETRY_MILLIS, () -> sendUntilDeadline(present, record, deadlineNanos, done));

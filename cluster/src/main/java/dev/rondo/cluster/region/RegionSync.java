@@ -168,7 +168,7 @@ public final class RegionSync {
       List<NodeId> near =
           Lists.filter(sources, node -> state.isNear(node) && !node.equals(state.self()));
       List<NodeId> far = Lists.filter(sources, node -> !state.isNear(node));
-      // its own region comes first, so that the rows which it has need not cross the WAN
+      // this node's region comes first, so that the rows which it has need not cross the WAN
       Loop.forEach(
           Stream.concat(near.stream(), far.stream()).toList(),
           this::merge,

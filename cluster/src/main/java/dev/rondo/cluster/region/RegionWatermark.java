@@ -42,7 +42,7 @@ final class RegionWatermark {
     /** The region has the sender's writes that were acknowledged before this time. */
     long upToMillis = UNKNOWN;
 
-    /** It also has those that began before this time, and may be acknowledged later. */
+    /** The region also has the writes that began before this time, even if acknowledged later. */
     long reportedMillis = UNKNOWN;
 
     long heardMillis = UNKNOWN;

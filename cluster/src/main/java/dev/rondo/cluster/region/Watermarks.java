@@ -109,7 +109,7 @@ final class Watermarks {
   void reported(
       NodeId member, List<Doubt> doubts, Report report, long askedMillis, long nowMillis) {
     if (report.members() != digestOfMembers()) {
-      return; // it may have confirmed writes of a sender that this node does not know
+      return; // the member may have confirmed writes of a sender that this node does not know
     }
     byScope.forEach((scope, watermark) ->
         watermark.reported(

@@ -63,25 +63,25 @@ public record ClusterIdentity(
     return 1 + (int) Long.remainderUnsigned(founder.actor(), Integer.MAX_VALUE);
   }
 
-  /** The same cluster with at least this version. */
+  /** This identity with at least this version. */
   public ClusterIdentity upgradedTo(int newVersion) {
     return new ClusterIdentity(
         founder, Math.max(version, newVersion), bootstrapMillis, isProvisional, substitutions);
   }
 
-  /** The same cluster, which a majority of its seeds has joined. */
+  /** This identity once a majority of the cluster's seeds has joined. */
   public ClusterIdentity confirmed() {
     return new ClusterIdentity(founder, version, bootstrapMillis, false, substitutions);
   }
 
-  /** The same cluster with every step that either of two of its rings has taken. */
+  /** This identity with every step that either of two rings of the cluster has taken. */
   public ClusterIdentity merged(ClusterIdentity other) {
     return (other.isProvisional ? this : confirmed())
         .upgradedTo(other.version)
         .with(other.substitutions);
   }
 
-  /** The same cluster with further substitutions. */
+  /** This identity with further substitutions. */
   public ClusterIdentity with(List<Substitution> more) {
     return new ClusterIdentity(
         founder,

@@ -48,10 +48,10 @@ final class Rebalance {
   private static final int MAX_TRIES = 1_000;
   private static final int PIECES_PER_TRY = 3;
 
-  /** After visiting so many arcs, no more candidates are compared for a move. */
+  /** The number of visited arcs after which no more candidates are compared for a move. */
   private static final long MAX_STEPS_PER_PIECE = 200_000;
 
-  /** After visiting so many arcs, the ring is accepted as it is. */
+  /** The number of visited arcs after which the ring is accepted as it is. */
   private static final long MAX_STEPS_OF_TRIES = 15_000_000;
 
   private final ArcRing ring;
@@ -96,7 +96,7 @@ final class Rebalance {
     random = seed;
   }
 
-  /** How many replicas all nodes together miss of their fair share: so many must move at least. */
+  /** How many replicas all nodes together miss of their fair share: the fewest that must move. */
   private static double missing(double[] fair, int[][] holders) {
     double[] missing = fair.clone();
     for (int[] holdersOfSlot : holders) {

@@ -92,7 +92,7 @@ public final class Ring {
         keepsTogether ? onePreference() : preferences(new ReplicaWalk(this.nodes, replicas));
   }
 
-  /** The same slots with another epoch or identity. */
+  /** The slots of {@code ring} with another epoch or identity. */
   private Ring(Ring ring, long epoch, NodeId proposer, ClusterIdentity identity) {
     require(epoch >= 0, "an epoch is not negative");
 
@@ -325,12 +325,12 @@ public final class Ring {
         > 0;
   }
 
-  /** The same ring with another epoch. */
+  /** This ring with another epoch. */
   Ring at(long newEpoch, NodeId newProposer) {
     return new Ring(this, newEpoch, newProposer, identity);
   }
 
-  /** The same ring with another identity, and with the substitutions that it lacks. */
+  /** This ring with another identity, and with the substitutions that it lacks. */
   public Ring with(ClusterIdentity newIdentity) {
     Ring changed = new Ring(this, epoch, proposer, newIdentity);
     for (Substitution each : newIdentity.substitutions()) {
@@ -355,7 +355,7 @@ public final class Ring {
     return withSameOwners(keepsTogether, renamed);
   }
 
-  /** The same ring with one coordinator for all slots, or with one for each. */
+  /** This ring with one coordinator for all slots, or with one for each. */
   public Ring withTogether(boolean together) {
     return withSameOwners(together, nodes);
   }

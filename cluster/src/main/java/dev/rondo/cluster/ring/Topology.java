@@ -254,7 +254,7 @@ public record Topology(Ring ring, @Nullable Plan plan) {
   }
 
   /**
-   * The same with another identity. It has the next epoch, so that gossip spreads it; but not
+   * This topology with another identity. It has the next epoch, so that gossip spreads it; but not
    * during a plan, whose leader makes the next one, or if the proposer is not in the ring.
    */
   public Topology with(ClusterIdentity identity, NodeId proposer) {
@@ -297,7 +297,7 @@ public record Topology(Ring ring, @Nullable Plan plan) {
   }
 
   /**
-   * The same phase with an epoch from which on requests of unreachable nodes are refused: such a
+   * The current phase with an epoch from which on requests of unreachable nodes are refused: such a
    * node may be running, and coordinate writes as if no slots had moved.
    */
   public Topology jumpEpoch(NodeId proposer) {
@@ -316,7 +316,7 @@ public record Topology(Ring ring, @Nullable Plan plan) {
     return of(ring.at(epoch() + 1, proposer));
   }
 
-  /** The same phase, without waiting for these nodes. */
+  /** The current phase, without waiting for the nodes in {@code gone}. */
   public Topology withGone(List<NodeId> gone, NodeId proposer) {
     Plan current = required();
     long next = epoch() + 1;
@@ -326,8 +326,8 @@ public record Topology(Ring ring, @Nullable Plan plan) {
   }
 
   /**
-   * The same topology without its plan, unless that is in {@link Phase#SWITCH}: to start another
-   * one instead.
+   * This topology without its plan, unless that is in {@link Phase#SWITCH}: to start another one
+   * instead.
    */
   public Topology withoutPlan() {
     return isSwitching() ? this : of(ring);

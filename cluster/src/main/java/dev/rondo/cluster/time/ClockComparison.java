@@ -63,7 +63,7 @@ public final class ClockComparison {
   /** After this time, nodes whose clocks all differ agree on the latest. */
   private static final long OVERDUE_NANOS = 60_000 * NANOS_PER_MILLI;
 
-  /** Other nodes are asked in one of so many ticks. */
+  /** The ticks from one round of questions to the other nodes to the next. */
   private static final int TICKS_A_ROUND = 4;
 
   /** How many nodes are asked in a round of a large cluster. */

@@ -185,7 +185,7 @@ public final class SharedUsers implements Users.Journal, Sharing {
           && !isChangedSince(start, user.name())
           && before.enabled()
           && !(user.enabled() && (user.noPassword() || user.hasPasswordsOf(before)))) {
-        users.disconnect(account); // its clients may have logged in with a revoked password
+        users.disconnect(account); // clients may have logged in with a revoked password
       }
     }
   }
@@ -234,8 +234,7 @@ public final class SharedUsers implements Users.Journal, Sharing {
           .forEach(each -> history.add(name, each));
     }
     if (name.equals(User.DEFAULT) && !stored.containsKey(name)) {
-      history.add(
-          name, User.unrestricted()); // its state until now, which ACL SAVE may have written
+      history.add(name, User.unrestricted()); // the former state, which ACL SAVE may have written
     }
     Account account = users.find(name);
     Stream<User> before =

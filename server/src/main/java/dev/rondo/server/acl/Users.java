@@ -44,7 +44,7 @@ public final class Users {
     /** Replaces the users with those of a file that ACL LOAD has read. */
     void loaded(List<User> users);
 
-    /** These users were written to the ACL file or the config file. */
+    /** Reports that {@code users} were written to the ACL file or the config file. */
     void saved(List<User> users);
   }
 

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class AuditFiles implements AuditLog, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AuditFiles.class);
 
-  /** Refusals are written at this interval, and at most so many of each kind. */
+  /** The interval of writing refusals, at most {@link #MAX_REFUSALS} of each kind. */
   private static final long REFUSAL_MILLIS = 100;
 
   static final int MAX_REFUSALS = 100;

@@ -42,7 +42,7 @@ public record MemoryPlan(
   private static final long MAX_DIRECT_BYTES = GB;
   private static final long FIXED_RUNTIME_BYTES = 144 * MB;
 
-  /** The collector's tables take one byte for so many of the heap. */
+  /** The bytes of heap for which the collector's tables take one byte. */
   private static final long HEAP_PER_TABLE_BYTE = 25;
 
   private static final long MAX_SCRIPT_BYTES = 512 * MB;

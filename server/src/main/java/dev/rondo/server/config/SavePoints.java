@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  * @param points the pairs in the order given
  */
 public record SavePoints(List<Point> points) {
-  /** One pair: a snapshot after so many seconds with at least so many changes. */
+  /** One pair: a snapshot is due after {@code seconds} with at least {@code changes}. */
   public record Point(long seconds, long changes) {}
 
   private static final int MAX_POINTS = 64;

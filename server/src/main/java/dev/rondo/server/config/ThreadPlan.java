@@ -34,7 +34,7 @@ public final class ThreadPlan {
     return usable > MAX_LOOPS ? OptionalInt.of(usable) : OptionalInt.empty();
   }
 
-  /** They follow the loops, because reads from the page cache compete with these for the CPU. */
+  /** Read threads follow the loops, with which reads from the page cache compete for the CPU. */
   public static int readThreads(Config config, int cpus, MemoryPlan memory) {
     int configured = config.get(StorageSettings.READ_THREADS);
     long affordable =

@@ -47,7 +47,7 @@ public final class RondoServer {
     return start(config, InstantSource.system());
   }
 
-  /** As above, with this clock as the machine's. */
+  /** Starts a node that takes {@code clock} for the machine's clock. */
   static RondoServer start(Config config, InstantSource clock) throws IOException {
 
     OpenBus.requireHarmless(config);

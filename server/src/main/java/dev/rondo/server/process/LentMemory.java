@@ -26,7 +26,7 @@ public final class LentMemory {
   /** The ticks in which the loan grows from nothing to all. */
   private static final int RECOVERY_TICKS = 3000;
 
-  /** Collections follow each other within so many ticks. */
+  /** Collections that are fewer ticks apart than this follow each other. */
   private static final int SERIES_TICKS = 600;
 
   /** The collectors that count only collections of the whole heap while all threads wait. */

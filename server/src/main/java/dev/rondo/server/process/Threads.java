@@ -14,7 +14,7 @@ public final class Threads {
 
   private Threads() {}
 
-  /** A thread that drops further tasks while so many wait, and after its end. */
+  /** A thread that drops further tasks while {@code maxWaiting} wait, and after its end. */
   public static ExecutorService dropping(String name, int maxWaiting) {
     return new ThreadPoolExecutor(
         1,

@@ -127,7 +127,7 @@ public final class ClientMemory implements HeapUse {
    */
   public boolean holdChanges(long bytes) {
     if (bytes > 0) {
-      return tryAdd(2 * bytes, Long.MAX_VALUE, false); // it comes in steps, but is no small holder
+      return tryAdd(2 * bytes, Long.MAX_VALUE, false); // comes in steps, but is no small holder
     }
     changed(2 * bytes);
     return true;

@@ -147,7 +147,7 @@ public final class WatchedKeys {
     return state;
   }
 
-  /** These keys as release 0.4.0 can read them. */
+  /** The watched keys as release 0.4.0 can read them. */
   public synchronized WatchedKeys undated() {
     Map<Key, State> undated = new LinkedHashMap<>(states);
     undated.replaceAll((_, state) -> state instanceof Absence ? Absence.UNDATED : state);

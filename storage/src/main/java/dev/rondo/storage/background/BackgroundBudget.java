@@ -25,10 +25,10 @@ public final class BackgroundBudget implements AutoCloseable {
   private static final long TICK_MILLIS = 10;
   static final long TICK_NANOS = TICK_MILLIS * 1_000_000;
 
-  /** The rate changes after so many ticks. */
+  /** The ticks between two changes of the rate. */
   private static final int WINDOW_TICKS = 10;
 
-  /** After so many windows without a debt, the thread rests. */
+  /** The windows without a debt after which the thread rests. */
   private static final int QUIET_WINDOWS = 10;
 
   /** Health checks and monitoring alone make fewer requests in a window. */

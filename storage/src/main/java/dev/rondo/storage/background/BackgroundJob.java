@@ -40,7 +40,7 @@ public enum BackgroundJob {
   /** Whether clients add to its backlog, so that a fixed minimum might never end it. */
   final boolean fallsBehind;
 
-  /** Its minimum, in units of {@link JobAccount#MINIMUM_SHARE}. */
+  /** The job's minimum, in units of {@link JobAccount#MINIMUM_SHARE}. */
   final int least;
 
   /** The most that it gets beside clients, in the same units. */

@@ -29,7 +29,7 @@ public final class JobAccount {
   /** The share of all CPUs that such a job is sure to get while it has a backlog. */
   public static final double BACKLOG_SHARE = MINIMUM_SHARE * MAX_MINIMUMS;
 
-  /** A job that has had little more than its minimum for so long is starved. */
+  /** The time with little more than its minimum after which a job is starved. */
   static final long STARVED_NANOS = 120_000_000_000L;
 
   /**

@@ -34,7 +34,7 @@ public final class BodyDirectory implements BodyFiles {
 
   private static final Logger LOG = LoggerFactory.getLogger(BodyDirectory.class);
 
-  /** So many files stay open for reading. */
+  /** The most files that stay open for reading. */
   static final int MAX_OPEN_FILES = 512;
 
   private final Path directory;

@@ -37,7 +37,7 @@ public final class BodyLog implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(BodyLog.class);
 
-  /** A file that is not forced in time ends at so many times the usual length. */
+  /** The multiple of the usual length at which a file ends that is not forced in time. */
   private static final int MAX_FILE_FACTOR = 4;
 
   private static final int SCRATCH_BYTES = 32 << 10;

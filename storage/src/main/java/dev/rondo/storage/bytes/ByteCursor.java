@@ -95,7 +95,7 @@ public final class ByteCursor {
 
   // Reading.
 
-  /** Passes so many bytes, and returns where they begin. */
+  /** Passes {@code length} bytes, and returns where they begin. */
   public int skip(int length) {
     int at = position;
     if (length < 0 || length > limit - at) {
@@ -105,7 +105,7 @@ public final class ByteCursor {
     return at;
   }
 
-  /** Passes so many bytes, and returns a cursor for them. */
+  /** Passes {@code length} bytes, and returns a cursor for them. */
   public ByteCursor part(int length) {
     int at = skip(length);
     return new ByteCursor(bytes, at, at + length);

@@ -112,7 +112,7 @@ public final class Varint {
     return last + 1;
   }
 
-  /** Reads how many things follow, of at least so many bytes each: never more than can be there. */
+  /** Reads how many things of at least {@code minBytesEach} follow: never more than can fit. */
   public static int readCount(ByteCursor from, int minBytesEach) {
     long count = read(from);
     if (count < 0 || count > from.remaining() || count * minBytesEach > from.remaining()) {
@@ -132,7 +132,7 @@ public final class Varint {
     into.put(bytes);
   }
 
-  /** Reads a length, and a copy of so many bytes. */
+  /** Reads a length, and returns a copy of the bytes that it counts. */
   public static byte[] readBytes(ByteCursor from) {
     return from.getBytes(readCount(from, 1));
   }

@@ -406,7 +406,7 @@ public final class CommitQueue implements AutoCloseable {
     lock.lock();
     try {
       if (!listeners.isEmpty()) {
-        return; // they must still be notified of the failure
+        return; // the listeners must still be notified of the failure
       }
       sink.probe();
       failure = null;

@@ -32,7 +32,7 @@ final class UncommittedKeys {
     lastBatches.setRelease(bucket, takenBatch + 1);
   }
 
-  /** The same name has the same bucket in all databases, so MOVE has only one. */
+  /** A name has the same bucket in all databases, so MOVE has only one. */
   private static int bucketOf(Key key) {
     return key.hash() & (BUCKETS - 1);
   }

@@ -8,7 +8,7 @@ package dev.rondo.storage.compression;
 final class AttemptFilter {
   static final int MAX_FAILURES = 16;
 
-  /** After that many failures in a row, one of so many values is tried. */
+  /** After {@link #MAX_FAILURES} in a row, values are tried only at this interval. */
   static final int PROBE_INTERVAL = 128;
 
   /** For each kind, its failures in a row, plus the values skipped since the last one. */

@@ -18,7 +18,7 @@ public final class DictionaryTrainer {
   /** With fewer samples, zstd's training fails or finds nothing. */
   private static final int MIN_TRAINING_SAMPLES = 32;
 
-  /** One of so many samples is not trained on, and rates the result. A prime avoids patterns. */
+  /** The interval of samples that only rate the result. A prime avoids patterns. */
   private static final int HELD_OUT = 7;
 
   /** Another dictionary must make bodies this much smaller than the current one does. */

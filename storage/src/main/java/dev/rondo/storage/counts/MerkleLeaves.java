@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * slot of 3,000 rows takes milliseconds.
  */
 public final class MerkleLeaves {
-  /** If so many rows change while their slot is counted, counting is cancelled. */
+  /** The number of rows whose change cancels the counting of their slot. */
   static final int MAX_CHANGED = 100_000;
 
   private static final int MAX_LATER = 128;
@@ -138,7 +138,7 @@ public final class MerkleLeaves {
         return;
       }
       if (known && before.isUnreadable()) {
-        // it was counted with its previous version, or as unreadable
+        // the row was counted with its previous version, or as unreadable
         addLater();
         sums[slot] = null;
         isKnown.clear(slot);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SlotCounts {
   /**
-   * Skipping some slots costs about as much as passing over so many traces: for fewer, a scan
+   * The number of traces that cost about as much to pass as a skip of some slots: for fewer, a scan
    * continues.
    */
   static final int MIN_TRACES = 64;
@@ -130,7 +130,7 @@ public final class SlotCounts {
     /**
      * The next slot after one at which a scan should not continue, but skip to another.
      *
-     * @param maxSlots the run ends after so many further used slots, because a chunk is full by
+     * @param maxSlots the further used slots after which the run ends, because a chunk is full by
      *     then
      */
     public int endOfRun(int from, int maxSlots) {
@@ -256,7 +256,7 @@ public final class SlotCounts {
       database.add(change.key().slot(), change.key().hash(), before, after);
       if (change.before().isUnreadable()) {
         database.parts.set(change.key().slot(), ALL_PARTS);
-        database.states.set(change.key().slot(), UNKNOWN); // it may have been counted otherwise
+        database.states.set(change.key().slot(), UNKNOWN); // the row's old count is unknown
       }
     }
   }

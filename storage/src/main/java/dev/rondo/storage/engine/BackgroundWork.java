@@ -22,7 +22,7 @@ final class BackgroundWork {
   private static final long TICK_MILLIS = 100;
   private static final long SYNC_MILLIS = 1000;
 
-  /** Reads wait behind the bytes that are being forced, so many bodies are forced in portions. */
+  /** Bodies are forced in portions, because reads wait behind the bytes that are being forced. */
   private static final long SYNC_BYTES = 2 << 20;
 
   private static final long SYNC_CHECK_MILLIS = SYNC_MILLIS / 10;

@@ -163,7 +163,7 @@ public final class ArrayElements extends MapElements {
     return borrowedValues > 0;
   }
 
-  /** The same elements, each with an array of its own. */
+  /** A copy in which each element has an array of its own. */
   ArrayElements owned() {
     byte[][] keys = new byte[size()][];
     Arrays.setAll(keys, this::key);
@@ -300,7 +300,7 @@ public final class ArrayElements extends MapElements {
   }
 
   /**
-   * These elements with some of them replaced.
+   * A copy with some elements replaced.
    *
    * @param changed in ascending order
    */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClonedRanges {
 
-  /** So many numbers before the dot must be unused: siblings get them. */
+  /** How many numbers before the dot must be unused: siblings get them. */
   public static final int RESERVED_DOTS = 1024;
 
   private final DataType type;

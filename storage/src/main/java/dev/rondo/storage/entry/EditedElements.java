@@ -66,7 +66,7 @@ public final class EditedElements extends MapElements {
   }
 
   /**
-   * The same entry, to be edited many times. It is never stored, so edits are not recorded for
+   * An entry in a form to be edited many times. It is never stored, so edits are not recorded for
    * {@link #changesSince}. Lists and streams stay trees, because their order is always needed.
    */
   public static Entry fitting(Entry entry) {

@@ -176,12 +176,11 @@ public record Entry(
     return Math.max(expiryHybridTime, elements.latestHybridTime());
   }
 
-  /** The same contents and expiry as another version. */
+  /** This entry's contents and expiry under another version. */
   public Entry with(RowVersion other) {
     return new Entry(type, other, expireAtMillis, expiryHybridTime, createdMillis, elements);
   }
 
-  /** The same entry with another time of creation. */
   public Entry createdAt(long millis) {
     return new Entry(type, version, expireAtMillis, expiryHybridTime, millis, elements);
   }
@@ -220,7 +219,7 @@ public record Entry(
         || (elements instanceof ArrayElements array && array.isBorrowed());
   }
 
-  /** The same entry, not {@linkplain #isBorrowed borrowed}. */
+  /** This entry, not {@linkplain #isBorrowed borrowed}. */
   public Entry owned() {
     if (!isBorrowed()) {
       return this;
@@ -266,7 +265,7 @@ public record Entry(
     return elements instanceof ConflictingElements several ? several.of(type) : elements;
   }
 
-  /** The same version without its contents, which needs less memory. */
+  /** This entry without its contents, which needs less memory. */
   public Entry unloaded() {
     return isTombstone() || !isLoaded()
         ? this
@@ -322,7 +321,7 @@ public record Entry(
   }
 
   /**
-   * The same entry with its elements stored as their size requires: a large collection in a tree,
+   * This entry with its elements stored as their size requires: a large collection in a tree,
    * others in a row.
    *
    * @param minElements the size from which on a collection is large: {@link
@@ -334,7 +333,7 @@ public record Entry(
     return fitting == elements ? this : with(fitting);
   }
 
-  /** The same entry with all elements in memory, which can be used for any time. */
+  /** This entry with all elements in memory, which can be used for any time. */
   public Entry inMemory() {
     return elements instanceof TreeElements tree ? with(tree.inMemory()) : this;
   }
@@ -353,7 +352,7 @@ public record Entry(
     return with(Elements.NONE);
   }
 
-  /** The same version with its elements stored in another form. */
+  /** This entry with its elements stored in another form. */
   public Entry with(Elements same) {
     return new Entry(type, version, expireAtMillis, expiryHybridTime, createdMillis, same);
   }

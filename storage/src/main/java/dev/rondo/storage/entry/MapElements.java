@@ -100,7 +100,7 @@ public abstract sealed class MapElements implements Elements
     }
   }
 
-  /** Fails with TOO_LARGE if a transaction holds values of so many bytes, and would load more. */
+  /** Fails with TOO_LARGE if a transaction that holds {@code bytes} of values may load no more. */
   public static void requireFitsTransaction(long bytes) {
     if (bytes > MAX_TRANSACTION_BYTES) {
       throw StoreException.tooLarge(
@@ -210,7 +210,7 @@ public abstract sealed class MapElements implements Elements
   }
 
   /**
-   * Those places of a stream's pending entries, from one to another which is not included, that may
+   * The places of a stream's pending entries, from one to another which is not included, that may
    * have been delivered at or before a time; ascending.
    */
   public int[] mayBeDeliveredBy(int from, int to, long millis) {
@@ -223,7 +223,7 @@ public abstract sealed class MapElements implements Elements
   }
 
   /**
-   * These elements after some edits, which replace all siblings of the edited elements.
+   * The elements after some edits, which replace all siblings of the edited elements.
    *
    * @param dot the write that makes the edits
    * @return {@link #NONE} when nothing is left
@@ -231,7 +231,7 @@ public abstract sealed class MapElements implements Elements
   public abstract Elements edit(ElementEdits edits, Dot dot);
 
   /**
-   * These elements with some of them replaced.
+   * A copy with some elements replaced.
    *
    * @param elements the new values of each key; {@link SingleElement#NOTHING} to remove it
    * @return {@link #NONE} when nothing is left
@@ -262,7 +262,7 @@ public abstract sealed class MapElements implements Elements
     return !one.isEmpty() && !other.isEmpty() && Arrays.equals(one.value(0), other.value(0));
   }
 
-  /** The same elements in memory, which can be used for any time: O(n). */
+  /** All elements in memory, which can be used for any time: O(n). */
   public abstract ArrayElements inMemory();
 
   /**

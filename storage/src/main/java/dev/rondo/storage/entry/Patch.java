@@ -73,7 +73,7 @@ final class Patch {
     return StoredElement.decode(ByteCursor.wrap(from.array(), valueStart, end - valueStart));
   }
 
-  /** Those elements of a patch that have one of some keys, and were not removed. */
+  /** The elements of a patch that have one of some keys, and were not removed. */
   static ArrayElements select(byte[] patch, Collection<byte[]> wanted) {
     byte[][] keys = ArrayElements.NO_KEYS;
     SingleElement[] values = ArrayElements.NO_VALUES;

@@ -11,7 +11,8 @@ public final class RangeReader {
   private static final int MIN_DIVIDED_BYTES = 2048;
 
   /**
-   * Elements of a range that is empty in the other copy need no comparison: so many count as one.
+   * How many elements count as one if their range is empty in the other copy, and so needs no
+   * comparison.
    */
   private static final int NEW_PER_COMPARED = 4;
 

@@ -41,9 +41,9 @@ final class RegionConflict implements Conflict {
   /** What a side contributes to the merge. */
   private enum Role {
     ORDINARY,
-    /** It lacks contents only because they have expired there, so it removes none of them. */
+    /** The side lacks contents only because they have expired there, so it removes none. */
     LAPSED,
-    /** It contributes nothing, because the other side stays whole. */
+    /** The side contributes nothing, because the other side stays whole. */
     SUPERSEDED
   }
 

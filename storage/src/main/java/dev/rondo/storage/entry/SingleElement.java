@@ -84,7 +84,7 @@ public final class SingleElement implements Elements {
     return valueOffset != 0;
   }
 
-  /** The same element with an array of its own. */
+  /** This element with an array of its own. */
   SingleElement owned() {
     return isBorrowed() ? of(dot(0), value(0)) : this;
   }

@@ -64,14 +64,14 @@ public record StoredRow(Entry entry, long indexedExpiryMillis, @Nullable Body bo
     return !needsElements || entry.isLoaded();
   }
 
-  /** The same row without the contents. */
+  /** This row without the contents. */
   public StoredRow unloaded() {
     return entry.isLoaded() && !entry.isTombstone()
         ? new StoredRow(entry.unloaded(), indexedExpiryMillis, body)
         : this;
   }
 
-  /** The same row with its elements in another form. */
+  /** This row with its elements in another form. */
   public StoredRow with(Elements same) {
     return new StoredRow(entry.with(same), indexedExpiryMillis, body);
   }

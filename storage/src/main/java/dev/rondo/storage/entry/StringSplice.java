@@ -16,7 +16,7 @@ public record StringSplice(Entry base, int keptFirst, int keptLast, Entry middle
   /** A shorter string is written whole: replaying that needs no read of the old one. */
   private static final int MIN_STRING_BYTES = 4 << 10;
 
-  /** At most one byte in so many is new. */
+  /** The least ratio of the string's length to its new bytes. */
   private static final int MIN_SAVING_FACTOR = 8;
 
   private static final int BLOCK_BYTES = 128;

@@ -22,7 +22,7 @@ public final class LibraryDirectory implements AutoCloseable {
 
   private static final String PREFIX = "rondo-native-";
 
-  /** No load takes so long. */
+  /** The age of a directory that no load can still be using. */
   private static final Duration ABANDONED_AFTER = Duration.ofMinutes(10);
 
   private final Path path;

@@ -155,7 +155,7 @@ final class TargetHints {
 
   /** A hint was found on the disk, after all others. */
   synchronized void found(long sequence, long size) {
-    slots.set(0, Slots.COUNT); // its key was not read
+    slots.set(0, Slots.COUNT); // the hint's key was not read
     counts.add(sequence, size);
     nextSequence = Math.max(nextSequence, sequence + 1);
   }

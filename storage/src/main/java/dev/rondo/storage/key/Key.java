@@ -109,7 +109,7 @@ public final class Key {
     SEEDED_HASH.lazySet(this, tagged);
   }
 
-  /** The same name in another database. */
+  /** This key's name in another database. */
   public Key inDatabase(int otherDatabase) {
     if (otherDatabase == database) {
       return this;

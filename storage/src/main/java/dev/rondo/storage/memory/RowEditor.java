@@ -104,7 +104,7 @@ final class RowEditor {
             : cellFor(rows, index, rowHash, key, bytes, old);
     byte[] encoded = change.encodedBody();
     if (old == null && !rows.contents.hasRoom() && isMovedSession(after, nowSecond)) {
-      contents = Contents.NONE; // it would evict a session that is in use
+      contents = Contents.NONE; // caching would evict a session that is in use
     } else if (encoded != null && (!keepsBody || Contents.isCached(contents))) {
       contents = rows.contents.replace(contents, encoded, rowHash);
     } else {

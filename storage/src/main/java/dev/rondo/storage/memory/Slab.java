@@ -16,7 +16,7 @@ final class Slab {
   /** The index of its size; negative for a slab with one cell of any size. */
   final int size;
 
-  /** Its index among the slabs of its size with free cells; negative if it is not there. */
+  /** The slab's index among those of its size with free cells; negative if it is not there. */
   int place = -1;
 
   /** Whether its cells are being moved away. */

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClockMap<K, V extends ClockMap.Value> {
 
-  /** A value that was used often survives so many turns of the hand. */
+  /** How many turns of the hand a value survives that was used often. */
   private static final int MAX_USES = 3;
 
-  /** The hand passes at most so many values for one eviction, because event loops evict, too. */
+  /** The most values that the hand passes for one eviction, because event loops evict, too. */
   private static final int MAX_PASSED = 64;
 
   /** What the map knows of a value. */
@@ -70,7 +70,7 @@ final class ClockMap<K, V extends ClockMap.Value> {
     return weightBytes.get();
   }
 
-  /** Evicts values until they fit a limit, or until so many bytes are free. */
+  /** Evicts values until they fit a limit, or until {@code enoughBytes} are free. */
   void evict(long limitBytes, long enoughBytes) {
     long freed = 0;
     while (freed < enoughBytes && weightBytes.get() > limitBytes) {

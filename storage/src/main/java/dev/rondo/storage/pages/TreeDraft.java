@@ -93,7 +93,7 @@ public final class TreeDraft implements Draft {
 
   private Page load(long id) {
     if (isClosed && !isAttached) {
-      throw StoreException.closed(); // its pages are gone, and its key is not damaged
+      throw StoreException.closed(); // the draft's pages are gone, and its key is not damaged
     }
     requireValid();
     return pages.load(id);

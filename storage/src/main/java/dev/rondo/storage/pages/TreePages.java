@@ -194,8 +194,7 @@ public final class TreePages implements PageSources, NewTrees {
     }
 
     /**
-     * The same row with these limits. Without disk reads it needs no lock: cached pages never
-     * change.
+     * A row within this allowance. Without disk reads it needs no lock: cached pages never change.
      */
     public StoredRow limit(Key physical, StoredRow row) {
       if (!needsPages(row)) {
@@ -218,7 +217,7 @@ public final class TreePages implements PageSources, NewTrees {
     }
   }
 
-  /** Allows so many cached pages, besides those that the rows hold. */
+  /** Allows {@code maxPages} cached pages, besides those that the rows hold. */
   public Allowance allowCached(int maxPages) {
     return new Allowance(maxPages, 0);
   }

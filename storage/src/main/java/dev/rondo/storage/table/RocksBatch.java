@@ -11,7 +11,7 @@ final class RocksBatch implements Table.Batch {
   /** A larger batch is not reused. */
   private static final long MAX_KEPT_BYTES = 4 << 20;
 
-  /** Direct buffers are measurably faster than arrays, once a batch has had so many rows. */
+  /** The rows in a batch from which on direct buffers are measurably faster than arrays. */
   private static final int MIN_BUFFERED_PUTS = 1000;
 
   private static final int KEY_BUFFER_BYTES = 4 << 10;

@@ -39,7 +39,7 @@ final class RocksOptions implements AutoCloseable {
   private static final long LEVEL_1_BYTES = 32 * MB;
 
   /**
-   * A file is compacted at once if nearly all of so many neighbouring rows are deletions: a scan
+   * A file is compacted at once if nearly all rows in a window of this size are deletions: a scan
    * would step over each of them.
    */
   private static final int DELETION_WINDOW = 10_000;

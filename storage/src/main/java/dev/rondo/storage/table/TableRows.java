@@ -28,7 +28,7 @@ public final class TableRows {
   /** Keys that are looked up together. */
   private static final int BATCH_KEYS = 64;
 
-  /** Such a row is decoded with its contents in any case, so that it can be cached whole. */
+  /** A row up to this size is always decoded with its contents, so that it can be cached whole. */
   private static final int SHORT_BYTES = 256;
 
   private final Table table;

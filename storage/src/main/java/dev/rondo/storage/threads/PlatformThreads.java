@@ -45,7 +45,7 @@ public final class PlatformThreads implements StoreThreads {
   public PlatformThreads(int workerCount) {
     workers = pool(workerCount, numbered("rondo-store-"));
     scanners = pool(SCAN_THREADS, numbered("rondo-store-scan-"));
-    // they exist only while background work waits for the disk
+    // fetchers exist only while background work waits for the disk
     fetchers =
         new ThreadPoolExecutor(
             FETCH_THREADS,

@@ -66,7 +66,7 @@ public final class HybridClock {
     }
   }
 
-  /** A reading that is later by so many milliseconds. */
+  /** A reading that is later by {@code millis}. */
   public static long plusMillis(long hybridTime, long millis) {
     return hybridTime + (millis << LOGICAL_BITS);
   }

@@ -39,7 +39,7 @@ final class ReservedIds {
   private static final long UNDO_OVERFLOWN = of(false, 2, LASTING);
   private static final int FIRST_UNDO_ELEMENT = 3;
 
-  /** Its counter is 1, and says that a {@link CausalHistory} follows the counters. */
+  /** The id whose counter, 1, says that a {@link CausalHistory} follows the counters. */
   static final long HAS_HISTORY = of(true, 0, VARIANT);
 
   /** The actor of the sibling that has the parts of a counter. */

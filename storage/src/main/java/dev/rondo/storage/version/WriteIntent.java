@@ -29,7 +29,7 @@ public record WriteIntent(long time, long origin, int region) {
     this(time, origin, 0);
   }
 
-  /** The same write intent for a transaction of a region. */
+  /** This write intent for a transaction of a region. */
   public WriteIntent in(int otherRegion) {
     return new WriteIntent(time, origin, otherRegion);
   }

@@ -42,7 +42,7 @@ public final class BodyCollector {
   private static final Logger LOG = LoggerFactory.getLogger(BodyCollector.class);
 
   /**
-   * A round begins at so many bytes of garbage for each live one. Sessions that are replaced at
+   * The bytes of garbage for each live one at which a round begins. Sessions that are replaced at
    * random are then moved once for ten writes; with 1, three times as often.
    */
   private static final int GARBAGE_FACTOR = 2;
@@ -62,7 +62,7 @@ public final class BodyCollector {
   /** A round ends at this share of the allowed garbage, because further files are fuller. */
   private static final double KEPT_SHARE = 0.75;
 
-  /** A round frees the room of at least so many files if it can, and deletes so many at once. */
+  /** The fewest files whose room a round frees if it can, and how many it deletes at once. */
   private static final int PORTION_FILES = 32;
 
   /** A move that is meant to free disk space must not take much more than the collector expects. */
@@ -279,7 +279,7 @@ public final class BodyCollector {
     collect(Long.MAX_VALUE);
   }
 
-  /** Runs a whole round that frees about so much garbage, if there is as much. */
+  /** Runs a whole round that frees about {@code wantedBytes} of garbage, if there is as much. */
   public synchronized void collect(long wantedBytes) {
     deleteEmptied();
     commits.commitAndWait(); // only committed changes are counted

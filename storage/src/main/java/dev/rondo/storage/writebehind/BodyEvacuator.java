@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
 public final class BodyEvacuator {
   private static final Logger LOG = LoggerFactory.getLogger(BodyEvacuator.class);
 
-  /** Heads that are read together. A thread waits for the log once for so many moves. */
+  /** Heads that are read together. A thread waits for the log once for all their moves. */
   private static final int BATCH_BODIES = 256;
 
   /** Moves that are committed together. */

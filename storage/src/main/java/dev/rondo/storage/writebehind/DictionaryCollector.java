@@ -13,7 +13,7 @@ import java.util.List;
  * lost its last row. Not thread-safe.
  */
 final class DictionaryCollector {
-  /** A census reads all heads. A pause of one tick for so many rows keeps that to a few percent. */
+  /** Rows for each tick of pause, which keeps a census of all heads to a few percent. */
   private static final long ROWS_PER_TICK = 20_000;
 
   private static final long MIN_PAUSE_TICKS = 2;

@@ -28,7 +28,7 @@ public final class DictionaryLearner implements Compression {
   /** With more, the rows of the older half are rewritten. */
   private static final int MANY_DICTIONARIES = 16;
 
-  /** With so many, no other is learned. Each takes up to 300 KB of memory. */
+  /** The number at which no further dictionary is learned. Each takes up to 300 KB of memory. */
   static final int MAX_DICTIONARIES = 48;
 
   private static final Logger LOG = LoggerFactory.getLogger(DictionaryLearner.class);

@@ -71,7 +71,7 @@ public final class GrowthThrottle {
     }
   }
 
-  /** A large collection takes so much more memory than before. */
+  /** Notes that a large collection takes {@code bytes} more memory than before. */
   void grown(Key physical, long bytes) {
     Period present = period;
     if (present == null || bytes <= 0) {

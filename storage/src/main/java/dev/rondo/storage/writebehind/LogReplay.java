@@ -57,7 +57,7 @@ import org.slf4j.LoggerFactory;
 public final class LogReplay implements LogCodec.Receiver, LogReader.Receiver {
   private static final Logger LOG = LoggerFactory.getLogger(LogReplay.class);
 
-  /** So many rows wait at most, and so many bytes of the log. */
+  /** The most rows that wait. */
   private static final int MAX_WAITING = 20_000;
 
   private static final long MAX_WAITING_BYTES = 32 << 20;

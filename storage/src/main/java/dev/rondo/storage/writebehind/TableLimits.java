@@ -24,7 +24,7 @@ public record TableLimits(long maxBytes) {
   /** The log of one generation. After a crash, reading it takes two seconds or so. */
   private static final long MAX_REPLAY_COST = 160L << 20;
 
-  /** Applying a record takes about as long as reading so many bytes of the log. */
+  /** The bytes of the log that take about as long to read as a record takes to apply. */
   private static final long RECORD_COST = 256;
 
   private static final int COPIED_BYTES_PER_COST = 2;
@@ -34,7 +34,7 @@ public record TableLimits(long maxBytes) {
 
   private static final long MIN_BYTES = 1 << 20;
 
-  /** The limits of a store that keeps so much memory for rows. */
+  /** The limits of a store that keeps {@code keptBytes} of memory for rows. */
   public static TableLimits of(long keptBytes) {
     return new TableLimits(Math.max(MIN_BYTES, keptBytes / 3));
   }

@@ -132,7 +132,7 @@ public final class FlushMember {
     for (int database = 0; database < databases; database++) {
       long time = local.store().flushedUpTo(database);
       if (time >= openSince) {
-        sweep.add(database, time); // its sweep may have been interrupted
+        sweep.add(database, time); // the flush's sweep may have been interrupted
       }
     }
     local.flushBarrier(barrier);

@@ -50,7 +50,7 @@ final class FlushRun {
   }
 
   void start() {
-    if (!peers.state().donors().isEmpty()) { // its rows would outlive the flush
+    if (!peers.state().donors().isEmpty()) { // a donor's rows would outlive the flush
       done.failure(ClusterException.unavailable("a new node is still handing over its keys"));
       return;
     }

@@ -247,7 +247,7 @@ public final class KeyLocks {
       join(key, new Waiter(this, hasOtherKeys, patience, done)).run();
     }
 
-    @SuppressWarnings("GuardedBy") // its callers hold the lock of the enclosing object
+    @SuppressWarnings("GuardedBy") // the callers hold the lock of the enclosing object
     private void take(Line line) {
       line.owner = this;
       line.hasAdvanced = true;

@@ -53,8 +53,8 @@ public interface Update<T extends @Nullable Object> {
   }
 
   /**
-   * If not empty, the only fields of a hash that are used. The entry may then be passed without
-   * others.
+   * The only fields of a hash that are used, unless the list is empty. The entry may then be passed
+   * without others.
    */
   default List<byte[]> fields() {
     return List.of();

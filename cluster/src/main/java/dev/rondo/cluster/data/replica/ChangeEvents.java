@@ -54,7 +54,7 @@ final class ChangeEvents {
     return all;
   }
 
-  @SuppressWarnings("ReferenceEquality") // it is a sentinel, and equal to any other empty list
+  @SuppressWarnings("ReferenceEquality") // the sentinel is equal to any other empty list
   private static boolean isPublished(Change<?> change) {
     return change.events() == Change.PUBLISHED;
   }

@@ -92,7 +92,7 @@ public final class Merges {
               return;
             }
             if (time < store.flushedUpTo(database)) {
-              attempt.noteOvertakenFlush(database, time); // it still holds all writes back
+              attempt.noteOvertakenFlush(database, time); // the flush still holds writes back
             } else if (mayEmpty.test(database)) {
               attempt.flush(database, time);
             } else {

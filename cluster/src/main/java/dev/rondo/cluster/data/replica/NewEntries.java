@@ -105,7 +105,7 @@ record NewEntries(Key key, Versioning versioning, WritePermit permit, long nowMi
       return null;
     }
     if (elements instanceof MapElements collection) {
-      collection.requireFitsFrame(); // it is in memory as a whole
+      collection.requireFitsFrame(); // the collection is in memory as a whole
     }
     return replacing(stored, current, type, next, time, expireAtMillis, keepsExpiry, elements);
   }

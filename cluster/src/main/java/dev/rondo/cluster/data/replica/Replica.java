@@ -104,7 +104,7 @@ public final class Replica {
     this.keyspace = new LocalKeyspace(this);
   }
 
-  /** These copies as command handlers see them. */
+  /** This node's copies as command handlers see them. */
   public Keyspace keyspace() {
     return keyspace;
   }

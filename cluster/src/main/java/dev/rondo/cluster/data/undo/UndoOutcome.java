@@ -5,21 +5,21 @@ package dev.rondo.cluster.data.undo;
  * counts. The order is also part of the protocol.
  */
 public enum UndoOutcome {
-  /** Its TTL has ended since the flush. */
+  /** The key's TTL has ended since the flush. */
   EXPIRED,
-  /** It was written or deleted after the flush, or an earlier undo has restored it. */
+  /** The key was written or deleted after the flush, or an earlier undo has restored it. */
   KEPT,
-  /** Its elements were added to those that were written after the flush. */
+  /** The key's elements were added to those that were written after the flush. */
   MERGED,
   RESTORED,
   /** A transaction was about to change it at the flush; it is restored without that change. */
   IN_TRANSACTION,
-  /** It is not restored, because too many elements were removed after the flush to list them. */
+  /** The key is not restored: too many elements were removed after the flush to list them. */
   SKIPPED,
-  /** It cannot be read, or is too large to send. */
+  /** The key cannot be read, or is too large to send. */
   FAILED;
 
-  /** Its place in {@link UndoProgress#keys}. */
+  /** This outcome's place in {@link UndoProgress#keys}. */
   @SuppressWarnings("EnumOrdinal") // the order is part of the protocol
   int index() {
     return ordinal();

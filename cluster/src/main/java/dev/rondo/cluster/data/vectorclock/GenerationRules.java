@@ -35,13 +35,13 @@ public final class GenerationRules {
 
   /** What a write does to its key. */
   public enum Kind {
-    /** It puts elements of a collection. */
+    /** The write puts elements of a collection. */
     ADDITION,
-    /** It replaces the whole value. */
+    /** The write replaces the whole value. */
     REPLACEMENT,
-    /** It replaces the whole value only because the key exists, as SET XX does. */
+    /** The write replaces the whole value only because the key exists, as SET XX does. */
     CONDITIONAL_REPLACEMENT,
-    /** It removes elements, or changes the TTL. */
+    /** The write removes elements, or changes the TTL. */
     NO_ADDITION,
     DELETION,
     EVICTION,

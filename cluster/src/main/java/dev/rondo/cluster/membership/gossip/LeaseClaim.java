@@ -26,11 +26,11 @@ public record LeaseClaim(
   public enum Role {
     /** All if it is the leader, and otherwise none. */
     PLAIN,
-    /** Its part of the ring, until its JIT compiler has seen the work of a leaseholder. */
+    /** The member's part of the ring, until its JIT compiler has seen a leaseholder's work. */
     TRAINING,
-    /** Its part of the ring, because cluster clients send it the commands of those slots. */
+    /** The member's part of the ring, because cluster clients send it those slots' commands. */
     DIRECT,
-    /** Its part of the ring, because the leader cannot serve all. */
+    /** The member's part of the ring, because the leader cannot serve all. */
     RELIEVING,
     /** As the leader, also those that others want, because a transaction locks all keys. */
     EXCLUSIVE;

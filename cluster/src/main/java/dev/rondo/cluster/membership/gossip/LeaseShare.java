@@ -9,8 +9,8 @@ public record LeaseShare(Phase phase, int steps) {
   public static final int STEPS = 32;
 
   /**
-   * A node is often the first replica of one long range, so the steps take turns in stripes of so
-   * many slots.
+   * A node is often the first replica of one long range, so the steps take turns in stripes of
+   * slots.
    */
   public static final int STRIPE_SLOTS = 32;
 

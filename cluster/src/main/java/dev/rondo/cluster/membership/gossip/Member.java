@@ -124,34 +124,30 @@ public record Member(
     return with(newIncarnation, newHeartbeat, state, clientAddress, sentinelPort, directPort);
   }
 
-  /** The same member in another data centre. */
   public Member in(String otherDataCentre) {
     return with(otherDataCentre, isFull, share, delayMillis, affiliation, claim);
   }
 
-  /** The same member in another state. */
   public Member withState(MemberState newState) {
     return with(incarnation, heartbeat, newState, clientAddress, sentinelPort, directPort);
   }
 
-  /** The same member, which offers this Sentinel port. */
   public Member withSentinelPort(int port) {
     return with(incarnation, heartbeat, state, clientAddress, port, directPort);
   }
 
-  /** The same member, which announces this direct port. */
   public Member withDirectPort(int port) {
     return with(incarnation, heartbeat, state, clientAddress, sentinelPort, port);
   }
 
-  /** The same member as clients see it that use TLS. */
+  /** This member as clients that use TLS see it. */
   public Member forEncryptedClients() {
     NodeAddress address =
         tlsPort == 0 ? clientAddress : new NodeAddress(clientAddress.host(), tlsPort);
     return with(incarnation, heartbeat, state, address, sentinelPort, directPort);
   }
 
-  /** The same member as a slot map shows it: with its direct port, if the client can use that. */
+  /** This member as a slot map shows it: with its direct port, if the client can use that. */
   public Member forClusterClients(boolean isEncrypted) {
     if (directPort == 0 || isEncrypted != (tlsPort != 0)) {
       return isEncrypted ? forEncryptedClients() : this;
@@ -160,22 +156,18 @@ public record Member(
     return with(incarnation, heartbeat, state, address, sentinelPort, directPort);
   }
 
-  /** The same member, which is full or not. */
   public Member withFull(boolean full) {
     return with(dataCentre, full, share, delayMillis, affiliation, claim);
   }
 
-  /** The same member with another affiliation. */
   Member with(Affiliation newAffiliation) {
     return with(dataCentre, isFull, share, delayMillis, newAffiliation, claim);
   }
 
-  /** The same member with another claim. */
   public Member with(LeaseClaim newClaim) {
     return with(dataCentre, isFull, share, delayMillis, affiliation, newClaim);
   }
 
-  /** The same member with another share and delay. */
   public Member withShare(LeaseShare newShare, int newDelayMillis) {
     return with(dataCentre, isFull, newShare, newDelayMillis, affiliation, claim);
   }

@@ -17,7 +17,7 @@ import java.util.Map;
  * the suspect counts only if this node suspects the member as well.
  */
 final class MemberStatuses {
-  /** How many witnesses are needed for down, if there are so many other members. */
+  /** How many witnesses make a member down, if the cluster has enough other members. */
   private static final int WITNESSES = 2;
 
   private MemberStatuses() {}

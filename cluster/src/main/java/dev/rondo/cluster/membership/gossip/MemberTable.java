@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class MemberTable {
   /** The effect of a report. */
   enum Merge {
-    /** It is not newer than the known one, or not wanted. */
+    /** The report is not newer than the known one, or not wanted. */
     IGNORED,
     /** Only the heartbeat is new. */
     PROGRESSED,
@@ -160,7 +160,7 @@ final class MemberTable {
     }
   }
 
-  /** Forgets members that left at least so long ago. */
+  /** Forgets members that left at least {@code ageNanos} ago. */
   void forgetLeft(long nowNanos, long ageNanos) {
     leftAtNanos.entrySet().stream()
         .filter(left -> nowNanos - left.getValue() >= ageNanos)

@@ -8,7 +8,7 @@ import java.util.function.IntSupplier;
  * @param intervalMillis between two rounds of gossip
  * @param fanout the members asked in a round, besides seeds and suspects
  * @param packetBytes the size of a packet, except those with the shared state
- * @param phiThreshold a member is suspected when the probability that it is live after so long a
+ * @param phiThreshold a member is suspected when the probability that it is live after its present
  *     silence is below 10 to the minus this (Hayashibara et al., "The phi accrual failure
  *     detector")
  * @param windowSize how many arrivals of heartbeats are remembered for each member

@@ -15,7 +15,8 @@ final class PeerChoice {
   private static final int FEW_MEMBERS = 3;
 
   /**
-   * Otherwise in one of so many rounds: a seed may be the only connection to a separate cluster.
+   * Larger clusters ask a seed once in this number of rounds: it may be the only connection to a
+   * separate cluster.
    */
   private static final int ROUNDS_PER_SEED = 5;
 

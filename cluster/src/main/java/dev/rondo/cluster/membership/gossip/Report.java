@@ -71,7 +71,7 @@ final class Report {
     return false;
   }
 
-  /** The same contents with other counters. */
+  /** This report's contents with other counters. */
   Report at(long incarnation, long heartbeat) {
     return new Report(member.at(incarnation, heartbeat), suspicions, contents, version.hash());
   }

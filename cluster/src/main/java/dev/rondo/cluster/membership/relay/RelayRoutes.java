@@ -31,7 +31,7 @@ public final class RelayRoutes {
   /** The time between two calls of {@link #tick}. */
   public static final int TICK_MILLIS = 100;
 
-  /** After so many silent ticks the present path is probed; from the next one on, others too. */
+  /** The silent ticks after which the present path is probed; one tick later, others too. */
   private static final int PROBE_TICKS = 2;
 
   /** Longer than TCP needs to repeat a lost packet, and as long as a failed node costs. */

@@ -22,7 +22,7 @@ public final class LoopBalancer {
   /** How often {@link #sample} must be called. */
   public static final long SAMPLE_MILLIS = 100;
 
-  /** So many samples in a row must find no loop busy before fewer loops are used. */
+  /** How many samples in a row must find no loop busy before fewer loops are used. */
   static final int CALM_SAMPLES = 20;
 
   /** The remaining loops must stay this far below the limit, because their loads are not equal. */

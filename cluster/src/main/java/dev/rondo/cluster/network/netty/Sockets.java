@@ -59,7 +59,7 @@ final class Sockets {
     options.put(ChannelOption.TCP_NODELAY, true);
     options.put(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARKS);
     if (epoll) {
-      // otherwise a connection to a machine that vanished would stay open for a quarter of an hour
+      // without this, a connection to a vanished machine would stay open for a quarter of an hour
       options.put(EpollChannelOption.TCP_USER_TIMEOUT, limits.unresponsiveMillis());
     }
     channel.config().setOptions(options);

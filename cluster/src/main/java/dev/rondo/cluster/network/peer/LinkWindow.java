@@ -21,7 +21,7 @@ public final class LinkWindow {
   private static final long QUEUE_MILLIS = 200;
 
   /**
-   * If no confirmation is in time for so long, the window is at its minimum, and the path is
+   * After this time without a timely confirmation, the window is at its minimum, and the path is
    * longer.
    */
   private static final long REROUTED_MILLIS = 10_000;

@@ -14,12 +14,10 @@ import java.util.List;
  * limits reach them together, and then none must yield. Not thread-safe.
  */
 final class DataLimitState {
-  /** A node yields after refusing for so long. By then it knows whether the others are full. */
+  /** How long a node refuses data before it yields. By then it knows whether others are full. */
   private static final long YIELDS_AFTER_NANOS = 3_000_000_000L;
 
-  /**
-   * A node counts as full for so long after it refused data, because sizes swing around a limit.
-   */
+  /** How long a node counts as full after it refused data, because sizes swing around a limit. */
   private static final long FULL_FOR_NANOS = 10_000_000_000L;
 
   private boolean refuses;

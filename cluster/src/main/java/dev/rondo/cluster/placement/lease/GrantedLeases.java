@@ -168,7 +168,7 @@ final class GrantedLeases {
       Requester former = requester;
       requester = new Requester(from, request.incarnation(), request.number(), nowNanos);
       if (former != null) {
-        former.grant.untilNanos = nowNanos; // its former run has ended
+        former.grant.untilNanos = nowNanos; // the requester's former run has ended
         requester.validFrom = request.number();
       }
       requesters.put(from, requester);
@@ -181,7 +181,7 @@ final class GrantedLeases {
     }
     if (request.incarnation() > requester.incarnation) {
       requester.incarnation = request.incarnation();
-      requester.changed++; // it was suspected, so it may have missed writes
+      requester.changed++; // the requester was suspected, so it may have missed writes
     }
     if (requester.hasHeardThisRun(request)) {
       requester.validFrom = Math.min(requester.validFrom, request.number());

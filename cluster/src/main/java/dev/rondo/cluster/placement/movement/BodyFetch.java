@@ -32,7 +32,7 @@ final class BodyFetch {
 
   private static final long RETRY_MILLIS = 500;
 
-  /** The place is saved after so many bytes of the log. */
+  /** The bytes of the log after which the place is saved. */
   private static final long SAVE_BYTES = 256 << 20;
 
   /**

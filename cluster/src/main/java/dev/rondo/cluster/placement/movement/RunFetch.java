@@ -70,8 +70,8 @@ record RunFetch(
               if (chunk.status() == Status.OK) {
                 merge(sender, chunk, again);
               } else if (hasLostReplica && sender == senders.size() - 1) {
-                sync(); // it skips the unreadable rows
-              } else { // it cannot read all its rows
+                sync(); // a sync skips the unreadable rows
+              } else { // the sender cannot read all its rows
                 retry(() -> copy((sender + 1) % senders.size(), ScanChunk.END));
               }
             },

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 final class SlotFetch {
   private static final Logger LOG = LoggerFactory.getLogger(SlotFetch.class);
 
-  /** They overlap the work of senders and receiver. */
+  /** Concurrent runs overlap the work of senders and receiver. */
   private static final int RUNS_AT_ONCE = 4;
 
   /** For the progress: the share of a slot's time that its bodies take. */

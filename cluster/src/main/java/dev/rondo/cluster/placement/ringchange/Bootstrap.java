@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class Bootstrap {
   private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
 
-  /** A seed that is not a member is logged after so many ticks: a few seconds. */
+  /** The ticks after which a seed that is not a member is logged: a few seconds. */
   private static final int TICKS_UNTIL_LOGGED = 20;
 
   private static final long REMINDER_NANOS = TimeUnit.MINUTES.toNanos(1);

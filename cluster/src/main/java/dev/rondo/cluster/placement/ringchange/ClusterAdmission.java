@@ -35,7 +35,7 @@ public final class ClusterAdmission {
 
   private static final int TICKS_A_REMINDER = 240;
 
-  /** In so many ticks, gossip has brought a node the reports of all nodes that it can reach. */
+  /** The ticks in which gossip brings a node the reports of all nodes that it can reach. */
   private static final int TICKS_TO_MEET_ALL = 8;
 
   /** An operator's consent to a merge lasts for this many ticks: a minute. */

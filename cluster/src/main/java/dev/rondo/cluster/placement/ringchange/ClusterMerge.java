@@ -111,7 +111,7 @@ public final class ClusterMerge {
       formerRing = before.ring();
       var _ = node.scheduler().schedule(FOLLOW_MILLIS, () -> formerRing = null);
     } else if (!isInProgress()) {
-      save(FormerSlots.ofSingleNode()); // it was no replica, but may have flush times
+      save(FormerSlots.ofSingleNode()); // this node was no replica, but may have flush times
     }
   }
 
@@ -131,7 +131,7 @@ public final class ClusterMerge {
       isUnused = false;
       announce();
     }
-    // these take the lock of the ring, whose listeners take this object's lock
+    // the calls below take the lock of the ring, whose listeners take this object's lock
     node.registration().update(isInProgress());
     if (!isInProgress() || running != null || !node.registration().confirm()) {
       return;

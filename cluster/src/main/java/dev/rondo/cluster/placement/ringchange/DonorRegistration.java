@@ -80,7 +80,7 @@ public final class DonorRegistration {
     }
     Round current = roundIn(topology.identity().founder());
     current.stored.add(view.self().id());
-    current.stored.addAll(topology.gone()); // they are in no majority that serves
+    current.stored.addAll(topology.gone()); // gone nodes are in no majority that serves
     List<NodeId> missing =
         rings.members().stream()
             .filter(node -> view.isLive(node) && !current.stored.contains(node))

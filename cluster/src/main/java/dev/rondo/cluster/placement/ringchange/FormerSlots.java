@@ -34,7 +34,7 @@ record FormerSlots(BitSet slots, boolean wasSingle) {
     return new FormerSlots(all, true);
   }
 
-  /** These slots, and those that a node has in a ring. */
+  /** The former slots, and those that {@code node} has in a ring. */
   FormerSlots and(Ring ring, NodeId node) {
     BitSet more = (BitSet) slots.clone();
     for (Ring.SlotRange range : ring.ranges()) {

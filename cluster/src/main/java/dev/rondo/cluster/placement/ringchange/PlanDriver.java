@@ -270,7 +270,7 @@ public final class PlanDriver {
     if (next.plan() == null) {
       for (NodeId node : topology.gone()) {
         if (next.contains(node)) {
-          plans.forget(membership.view(), node); // it was forgotten in SWITCH
+          plans.forget(membership.view(), node); // the node was forgotten in SWITCH
         } else {
           membership.declareLeft(node);
         }

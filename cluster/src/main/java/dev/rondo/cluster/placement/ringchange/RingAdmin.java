@@ -58,7 +58,7 @@ public final class RingAdmin {
     return forgetting.forget(node);
   }
 
-  /** As above, unless there is a veto. */
+  /** Like {@link #forget(NodeId)}, unless there is a veto. */
   public ForgetResult forget(NodeId node, Veto veto) {
     Topology topology = rings.topology();
     if (topology != null

@@ -228,7 +228,7 @@ public final class RingHolder implements SharedState {
         record(offered);
         return;
       }
-      // its proposer may not have received the latest change of the identity
+      // the newer ring's proposer may not have received the latest change of the identity
       ClusterIdentity merged = newer.identity().merged(before.identity());
       if (!merged.equals(newer.identity())) {
         adopt(newer.with(merged, self), offered);

@@ -22,7 +22,7 @@ public final class ClaimKeeper {
   private static final double SATURATED = 0.85;
   private static final double BUSY = 0.5;
 
-  /** For so long after a transaction on all keys, the next one finds the leases in place. */
+  /** How long after a transaction on all keys the next one finds the leases in place. */
   private static final int EXCLUSIVE_WINDOWS = 10_000 / DelayProbe.WINDOW_MILLIS;
 
   private final Membership membership;

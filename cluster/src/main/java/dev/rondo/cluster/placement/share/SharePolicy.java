@@ -12,7 +12,7 @@ import java.util.Arrays;
 final class SharePolicy {
   private static final int SECOND = 1000 / DelayProbe.WINDOW_MILLIS;
 
-  /** A node is slow only with so many times the delay of its peers. */
+  /** The multiple of its peers' delay that a node needs to count as slow. */
   private static final int SLOW_FACTOR = 4;
 
   /** When all nodes become slow, their reports of it arrive within this time. */
@@ -25,8 +25,8 @@ final class SharePolicy {
   private static final int PEER_MEMORY = 10 * SECOND;
 
   /**
-   * A congested node grows so many times slower. It must grow, or a busy cluster could never finish
-   * a rolling restart.
+   * The factor by which a congested node's share grows more slowly. It must grow, or a busy cluster
+   * could never finish a rolling restart.
    */
   private static final int CONGESTED_SLOWDOWN = 16;
 

@@ -31,7 +31,7 @@ public record PullRule(List<Long> flushedUpTo, long outdatedUpTo) {
     return pulls ? RepairAction.PULL : RepairAction.SAME;
   }
 
-  /** The other node had this version when it settled, and no row of it has seen it any more. */
+  /** Whether the other node had this version when it settled, and now has no row that saw it. */
   private static boolean wasPurged(Entry mine, @Nullable Entry theirs, RepairAction.Sides sides) {
     RowVersion seen = Entry.versionOf(theirs);
     return mine.version().latest() <= sides.theirSettledUpTo()

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class PurgeSchedule {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  /** A range is due when it has a tombstone for so many live rows. */
+  /** The number of live rows for each tombstone below which a range is due. */
   private static final int ROWS_PER_TOMBSTONE = 4;
 
   /** No cycle begins while the whole node has more live rows than this for each tombstone. */

@@ -93,7 +93,7 @@ final class RowRepair {
         done,
         entry -> {
           if (entry == null) {
-            done.success(Done.DONE); // it was deleted meanwhile
+            done.success(Done.DONE); // the row was deleted meanwhile
           } else {
             next.accept(entry);
           }

@@ -184,7 +184,7 @@ final class SlotComparison {
       List<Difference> found) {
     SyncRule sync = parts.sync();
     if (sync != null && (isUnreadable(mine) || isUnreadable(theirs))) {
-      return; // its node replaces it from the other replicas, which may wait for this sync
+      return; // the row's node replaces it from other replicas, which may wait for this sync
     }
     RepairAction verdict =
         sync == null

@@ -25,7 +25,7 @@ record SlotRange(int first, int last, List<NodeId> replicas, List<NodeId> peers)
     return last - first + 1;
   }
 
-  /** The same range without nodes that are not live now. */
+  /** This range without nodes that are not live now. */
   SlotRange withoutDead(ClusterState state) {
     List<NodeId> live = state.live(peers);
     return live.size() == peers.size() ? this : new SlotRange(first, last, replicas, live);

@@ -32,8 +32,8 @@ public final class Gate {
         || request instanceof ReadMessages.ReadRanges // follows a read or a write that was allowed
         || request instanceof ForwardMessages.ForwardBatch // commands use the replicas that count
         || request instanceof ForwardMessages.ForwardRenewal
-        || request instanceof WriteMessages.CloseRecords // its sender hides rows until the answer
-        || request instanceof RelayMessages.Relay // its message meets the gate of its last node
+        || request instanceof WriteMessages.CloseRecords // the sender hides rows until the answer
+        || request instanceof RelayMessages.Relay // the message meets its last node's gate
         || request instanceof ClockMessages.Clock
         || request instanceof RegionMessages.AskReport
         || request instanceof RegionMessages.CompareSlots // only a node that counts is asked

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 public final class Recovery {
   private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
 
-  /** Hints that are not delivered after so many drain times wait for a node that recovers, too. */
+  /** The drain times after which undelivered hints must be waiting for another recovering node. */
   private static final int DRAINS_FOR_HINTS = 3;
 
   private static final long SAVE_MILLIS = 1000;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * counter is raised after the first answer of a run, and regularly from then on. Thread-safe.
  */
 final class RollbackCounterExchange {
-  /** A copy of a running node's disk is exposed if the node ran so much longer. */
+  /** A copy of a running node's disk is exposed once the node has run on for this time. */
   private static final long RAISE_MILLIS = 10_000;
 
   private static final long TIMEOUT_MILLIS = 2000;

@@ -55,8 +55,7 @@ public final class CloneDelivery {
   private static final long PAUSE_MILLIS = 1000;
 
   /**
-   * A second for a megabyte: only a stuck replica takes so long, and a failed one is noticed
-   * earlier.
+   * A second for a megabyte: only a stuck replica is slower, and a failed one is noticed earlier.
    */
   private static final long NANOS_PER_BYTE = 1000;
 

@@ -71,9 +71,9 @@ public final class CoordinatorTakeover {
   void run(
       WriteAdmission.Request request, @Nullable Lease lease, Runnable write, Completion<?> done) {
     if (request.keys().isEmpty()) {
-      write.run(); // it has waited until this node has everything
+      write.run(); // the write has waited until this node has everything
     } else if (request.mode() == WriteAdmission.Mode.IMPORT) {
-      write.run(); // it is based on no row
+      write.run(); // an import is based on no row
     } else if (lease == null) {
       withoutLease.run(request, write, done);
     } else if (request.isForAny(slot -> !leases.isUpToDate(slot))) {

@@ -104,7 +104,7 @@ public final class Reads {
       this(key, needsElements, true, false, level, deadlineNanos, null);
     }
 
-    /** The same read for the owner of a lock. */
+    /** This read for the owner of a lock. */
     public Request under(KeyLocks.@Nullable KeyLock own) {
       return new Request(key, needsElements, needsLarge, returnsIntent, level, deadlineNanos, own);
     }

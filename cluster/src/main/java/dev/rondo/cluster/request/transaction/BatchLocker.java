@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * replicas. Thread-safe.
  */
 final class BatchLocker {
-  /** A command under a lock has ended within so many request timeouts. */
+  /** The number of request timeouts within which a command under a lock has ended. */
   private static final int COMMAND_TIMEOUTS = 2;
 
   private final ClusterState state;

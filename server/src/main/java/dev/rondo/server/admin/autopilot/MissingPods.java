@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 public final class MissingPods {
   private static final Logger LOG = LoggerFactory.getLogger(MissingPods.class);
 
-  /** While a node is down, Kubernetes is asked once in so many calls. */
+  /** The calls from one question to Kubernetes to the next, while a node is down. */
   static final int PATIENCE = 10;
 
   private final Pods pods;
@@ -32,7 +32,7 @@ public final class MissingPods {
   private int raised;
 
   /**
-   * @param replicas the copies of each key: a ring needs so many nodes
+   * @param replicas the copies of each key, and so the fewest nodes of a ring
    */
   public MissingPods(Pods pods, int replicas, Consumer<String> events) {
     this.pods = pods;

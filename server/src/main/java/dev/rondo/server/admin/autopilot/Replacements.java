@@ -22,7 +22,7 @@ public final class Replacements {
   private static final Logger LOG = LoggerFactory.getLogger(Replacements.class);
 
   /**
-   * So many calls in a row must find a pair: a suspicion may be refuted, and a plan may be in its
+   * How many calls in a row must find a pair: a suspicion may be refuted, and a plan may be in its
    * last phase.
    */
   static final int PATIENCE = 5;
@@ -72,7 +72,7 @@ public final class Replacements {
         : Optional.empty();
   }
 
-  /** Its disk may only be unmounted, so an operator decides. */
+  /** A lost node with only copies is left to an operator: its disk may only be unmounted. */
   private static boolean hasOnlyCopies(Node node, Layout layout) {
     return layout.ranges().stream().anyMatch(range -> range.replicas().equals(List.of(node.id())));
   }
@@ -80,7 +80,7 @@ public final class Replacements {
   private void act(Pair pair, Layout layout) {
     Layout.Change change = layout.change();
     if (change == null && !layout.isPlaced(pair.lost())) {
-      forget.accept(pair.lost()); // it was lost before it had joined
+      forget.accept(pair.lost()); // the node was lost before it had joined
     } else if (change == null || change.participants().contains(pair.lost())) {
       try {
         replace.accept(pair.lost(), pair.fresh());

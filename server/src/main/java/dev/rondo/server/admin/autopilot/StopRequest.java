@@ -35,9 +35,7 @@ public final class StopRequest {
   private static final int STEP_MILLIS = 1000;
   private static final int UNKNOWN = Integer.MAX_VALUE;
 
-  /**
-   * After so many failed questions, all pods that terminate together have received their signal.
-   */
+  /** The failed questions after which all pods that terminate together have their signal. */
   static final int PATIENCE = 10;
 
   private final Supplier<Survey> surveys;
@@ -57,7 +55,7 @@ public final class StopRequest {
    * @param isAboutToStop while it is set, the doctors of other nodes do not count this node
    * @param leave begins this node's leave; may throw {@link PlanRefusedException}
    * @param pods null outside Kubernetes
-   * @param replicas the copies of each key: a ring needs so many nodes
+   * @param replicas the copies of each key, and so the fewest nodes of a ring
    */
   public StopRequest(
       Supplier<Survey> surveys,

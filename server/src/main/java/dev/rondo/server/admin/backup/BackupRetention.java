@@ -33,7 +33,7 @@ final class BackupRetention {
    * <p>A regional backup displaces only those of the same data centre.
    *
    * @param name the backup that has just been completed
-   * @param days of so many days, the last complete backup is kept as well
+   * @param days the number of days whose last complete backup is kept as well
    */
   void keepComplete(String name, int count, int days) throws IOException {
     // all nodes run this in turn, and only one that finds something to delete reads all manifests

@@ -131,7 +131,7 @@ final class DirectoryRepository implements Repository {
     try {
       Files.deleteIfExists(parent(directory));
     } catch (DirectoryNotEmptyException hasOtherParts) {
-      // it is deleted with the last of them
+      // the directory is deleted with its last part
     }
   }
 

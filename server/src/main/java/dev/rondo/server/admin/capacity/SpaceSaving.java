@@ -22,7 +22,7 @@ final class SpaceSaving<T> {
   private final int capacity;
   private final Map<T, Counter<T>> counters;
 
-  /** The same counters. With many items most additions search them, and a list is faster. */
+  /** The values of {@link #counters}. Most additions search them, and a list is faster. */
   private final List<Counter<T>> all = new ArrayList<>();
 
   private static final class Counter<T> {

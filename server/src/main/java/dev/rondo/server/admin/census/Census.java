@@ -20,7 +20,7 @@ public final class Census {
   private static final long MIN_REUSE_MILLIS = 5_000;
   private static final long MAX_REUSE_MILLIS = 3_600_000;
 
-  /** A result is reused for so many times as long as its count took. */
+  /** How long a result is reused, as a multiple of the time that its count took. */
   private static final int REUSE_FACTOR = 20;
 
   /** A small store is counted within this time, so its first answer is complete. */

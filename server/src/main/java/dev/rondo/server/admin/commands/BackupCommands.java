@@ -194,7 +194,7 @@ public final class BackupCommands {
   private static Change<Boolean> put(
       Entry saved, @Nullable Entry current, boolean replace, long nowMillis) {
     if (isUnfinished(saved) && !saved.isLive(nowMillis)) {
-      throw changedMeanwhile(); // its first fields have just expired
+      throw changedMeanwhile(); // the key's first fields have just expired
     }
     boolean isLater =
         current != null

@@ -57,7 +57,7 @@ public final class ConsoleApi {
       @Nullable String plan,
       List<String> commandOptions) {}
 
-  /** Those facts of a node that every user may see. */
+  /** The facts of a node that every user may see. */
   public record Stats(
       String version,
       long uptimeMillis,
@@ -158,7 +158,7 @@ public final class ConsoleApi {
     return all;
   }
 
-  /** They name users and settings. */
+  /** Events name users and settings, so they need the right to run ACL LOG. */
   Map<String, List<EventList.Event>> events(ApiRequest request) {
     access.mayRun(request, "ACL", "LOG");
     return Map.of("events", events.all());

@@ -16,7 +16,7 @@ public record FlushReport(
   /** Some flushes, the latest first. */
   public record All(List<FlushReport> flushes) {}
 
-  /** Such as {@code FLUSHALL from 10.0.0.7:51234 (user default)}. */
+  /** The flush and its sender, as in {@code FLUSHALL from 10.0.0.7:51234 (user default)}. */
   public String origin() {
     return command == null ? "A flush" : "%s (user %s)".formatted(command, user);
   }

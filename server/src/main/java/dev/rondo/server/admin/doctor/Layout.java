@@ -45,7 +45,7 @@ public record Layout(
     UP,
     /** Not in the ring yet. */
     JOINING,
-    /** It receives writes that it missed, or is about to stop. */
+    /** The node receives writes that it missed, or is about to stop. */
     CATCHING_UP,
     /** Gossip reports it as live, but it does not answer the doctor. */
     SILENT,

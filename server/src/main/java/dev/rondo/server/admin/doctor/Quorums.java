@@ -56,7 +56,7 @@ final class Quorums {
     }
   }
 
-  /** How many slots would have no quorum if so many more of these nodes failed. */
+  /** How many slots would have no quorum if {@code failures} of the present nodes failed. */
   int slotsLost(Set<NodeId> present, int failures) {
     return slots(replicas -> spare(replicas, present::contains) < failures);
   }

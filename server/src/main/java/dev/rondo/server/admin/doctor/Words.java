@@ -12,7 +12,7 @@ final class Words {
 
   private Words() {}
 
-  /** Such as {@code 1 slot} or {@code 16,384 slots}. */
+  /** A number with its noun: {@code 1 slot} or {@code 16,384 slots}. */
   static String count(long number, String noun) {
     return String.format(Locale.ROOT, "%,d %s%s", number, noun, number == 1 ? "" : "s");
   }
@@ -38,7 +38,7 @@ final class Words {
         : count(time.toSeconds(), "second");
   }
 
-  /** Such as {@code a, b and c}; a long list ends with the number of the others. */
+  /** Joins names as {@code a, b and c}; a long list ends with the number of the others. */
   static String list(List<String> names) {
     int named = names.size() > MAX_NAMED ? MAX_NAMED - 1 : names.size() - 1;
     String last = names.size() > MAX_NAMED ? (names.size() - named) + " more" : names.get(named);

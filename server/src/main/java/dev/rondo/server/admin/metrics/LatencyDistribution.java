@@ -38,7 +38,7 @@ public final class LatencyDistribution {
    * One bin of LATENCY HISTOGRAM.
    *
    * @param upToMicros the bin's upper end as Redis labels it: 1, 2, 4, 8, 16, 33, 66, ...
-   * @param count how many durations were at most that long
+   * @param count how many durations were at most {@code upToMicros}
    */
   public record Bin(long upToMicros, long count) {}
 
@@ -56,7 +56,7 @@ public final class LatencyDistribution {
     return (next << (exponent - BITS_IN_POWER)) - 1;
   }
 
-  /** These durations and some others together. */
+  /** The sum of this distribution and another. */
   LatencyDistribution plus(LatencyDistribution other) {
     long[] sum = new long[BUCKETS];
     Arrays.setAll(sum, bucket -> counts[bucket] + other.counts[bucket]);

@@ -18,7 +18,7 @@ public final class LoadHistory {
   private static final double PERCENTILE = 99;
   private static final long MINUTE_MILLIS = 60_000;
 
-  /** These take seconds by their nature, and would flatten the graph of latency. */
+  /** Commands that take seconds by their nature, and would flatten the graph of latency. */
   private static final Pattern MAINTENANCE =
       Pattern.compile("save|(backup|undoflush|rebalance)\\|.*");
 

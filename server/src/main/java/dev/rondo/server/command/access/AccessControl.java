@@ -52,8 +52,9 @@ public final class AccessControl {
   }
 
   /**
-   * As above. One selector has to allow the whole call. When none does, the denial is that of the
-   * selector that passed the most checks: it names the forbidden key, not the command.
+   * Why a user may not make a call; null if it may. One selector has to allow the whole call. When
+   * none does, the denial is that of the selector that passed the most checks: it names the
+   * forbidden key, not the command.
    */
   public static @Nullable Denial denial(User user, CommandSpec spec, byte[][] arguments) {
     List<KeyUse> keys = spec.hasKeys() ? spec.keyUses(arguments) : List.of();

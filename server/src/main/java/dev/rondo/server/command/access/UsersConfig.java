@@ -69,7 +69,7 @@ public final class UsersConfig {
     try {
       trial.users.load(List.of(User.DEFAULT + " " + storedRules), CommandNames.ANY);
     } catch (RuleException unknownRule) {
-      return true; // such a user may do nothing
+      return true; // a user with an unknown rule may do nothing
     }
     return !trial.users.protectsNothing();
   }
@@ -105,7 +105,7 @@ public final class UsersConfig {
     }
     users.listener(new LostAccess(sessions, table));
     if (!ClusterSettings.isCluster(
-        config)) { // otherwise it changes all nodes, once CONFIG SET has succeeded
+        config)) { // in a cluster it changes all nodes, once CONFIG SET has succeeded
       config.onChange(NetworkSettings.REQUIREPASS, _ -> users.passwordRequired());
     }
   }

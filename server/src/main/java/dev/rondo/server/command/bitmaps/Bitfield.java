@@ -125,8 +125,8 @@ public final class Bitfield {
   }
 
   /**
-   * The same program with offsets relative to {@code firstByte}, which must not be after the first
-   * byte that the program uses.
+   * This program with offsets relative to {@code firstByte}, which must not be after the first byte
+   * that the program uses.
    */
   public Bitfield from(long firstByte) {
     long bits = firstByte << 3;

@@ -100,12 +100,12 @@ public record ClusterReport(
         ring != null && ring.keepsTogether());
   }
 
-  /** The same cluster with the ports for clients that use TLS. */
+  /** This report with the ports for clients that use TLS. */
   ClusterReport forEncryptedClients() {
     return withMembers(Member::forEncryptedClients);
   }
 
-  /** The same cluster with the ports of the slot map. */
+  /** This report with the ports of the slot map. */
   ClusterReport forClusterClients(boolean isEncrypted) {
     return withMembers(member -> member.forClusterClients(isEncrypted));
   }

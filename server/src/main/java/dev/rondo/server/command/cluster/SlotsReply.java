@@ -33,7 +33,7 @@ final class SlotsReply {
 
   /** The reply for a client. */
   Reply of(SlotMap map) {
-    return map.hasOneMaster() // it is short, and differs between clients
+    return map.hasOneMaster() // this reply is short, and differs between clients
         ? TopologyReplies.slots(map, listsReplicas)
         : out -> out.encoded(bytes(map, new Kind(map.isEncrypted(), out.version())));
   }

@@ -6,7 +6,7 @@ public enum SlotsView {
   ALL,
   /** CLUSTER NODES lists replicas, too, if the nodes have direct ports. */
   ALL_IN_NODES,
-  /** They list no replicas, because some clients allow a node only one role. */
+  /** No command lists replicas, because some clients allow a node only one role. */
   MASTERS;
 
   boolean listsReplicas() {

@@ -78,7 +78,7 @@ public final class ConnectionCommands {
   }
 
   /**
-   * As above.
+   * The declarations, with further subcommands of CLIENT.
    *
    * @param requireService throws the error of PING on a node that cannot serve
    */

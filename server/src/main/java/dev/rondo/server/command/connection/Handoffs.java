@@ -86,7 +86,7 @@ public final class Handoffs {
   private static boolean mayMove(Session session) {
     return session.respVersion() == RespVersion.RESP3
         && !session.connection().isUnixSocket()
-        && !session.connection().isDirect() // it finds the next node in the slot map
+        && !session.connection().isDirect() // a direct client follows the slot map
         && !session.subscriptions().any()
         && !session.blocked()
         && !session.monitor()

@@ -43,7 +43,6 @@ public record CheckedCommand(
             : Lists.map(transaction.queue(), dispatcher.table()::command));
   }
 
-  /** The same command with another target for its reply. */
   public CheckedCommand replyingTo(ReplyTarget other) {
     return new CheckedCommand(
         dispatcher, command, transaction, session, consistency, other, commands);

@@ -279,7 +279,7 @@ public final class Dispatcher implements CommandContext {
     } else if (waiting == null || blocking == null || !waiting.waits(command.arguments())) {
       route(command, session, consistency, target);
     } else {
-      command.waitsOnPurpose(); // it may have to wait behind other clients at once
+      command.waitsOnPurpose(); // the command may have to wait behind other clients at once
       blocking.run(this, command, waiting, session, consistency, target);
     }
   }

@@ -22,7 +22,7 @@ public final class RequestCost {
   private static final long CLUSTER_KEY_BYTES = 2048;
 
   /**
-   * A blocking command with up to so many keys is not charged for the work on them. That takes a
+   * The most keys of a blocking command that is not charged for the work on them. That takes a
    * moment, but the charge would last for the whole wait.
    */
   private static final int QUEUES_OF_A_WORKER = 64;

@@ -23,7 +23,7 @@ public interface Reply {
     };
   }
 
-  /** Its length if it is encoded already, and so may be written at any later time; else -1. */
+  /** The reply's length if it is encoded already, and so may be written later; else -1. */
   default int encodedBytes() {
     return -1;
   }

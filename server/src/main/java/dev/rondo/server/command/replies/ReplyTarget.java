@@ -39,7 +39,7 @@ public interface ReplyTarget extends EarlyReply.Source {
     return false;
   }
 
-  /** The same target if it takes a reply in parts; otherwise null. */
+  /** This target if it takes a reply in parts; otherwise null. */
   default @Nullable StreamTarget stream() {
     return null;
   }

@@ -10,7 +10,7 @@ import java.util.Set;
 
 /** What a call runs: a script, or a function of a library. */
 interface Program {
-  /** Its name in error messages. */
+  /** The program's name in error messages. */
   String name();
 
   boolean isFunction();

@@ -28,7 +28,7 @@ sealed interface BoundedStep {
    */
   Outcome from(byte @Nullable [] stored, boolean saturates);
 
-  /** The same increment with bounds; null stands for the end of the type's range. */
+  /** This increment with bounds; null stands for the end of the type's range. */
   BoundedStep between(byte @Nullable [] lowest, byte @Nullable [] highest);
 
   /** Writes a number of an outcome. */

@@ -68,7 +68,7 @@ public final class Command {
     return refusal;
   }
 
-  /** The same command behind THISNODE. */
+  /** This command behind THISNODE. */
   public Command forThisNode() {
     return new Command(spec, arguments, true);
   }

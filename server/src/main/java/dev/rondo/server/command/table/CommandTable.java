@@ -105,8 +105,8 @@ public final class CommandTable {
   }
 
   /**
-   * The same commands by their original names, which nodes use among themselves. Scripts that come
-   * from other nodes still use the names of this table.
+   * This table's commands by their original names, which nodes use among themselves. Scripts that
+   * come from other nodes still use the names of this table.
    */
   public CommandTable withOwnNames() {
     return new CommandTable(rows, Map.of(), this);

@@ -287,7 +287,7 @@ public final class QueuedTransaction {
     return parts;
   }
 
-  /** The other commands, without watched keys. */
+  /** This transaction without the chosen commands, and without watched keys. */
   public QueuedTransaction without(Predicate<Queued> chosen) {
     return new QueuedTransaction(
         database, Lists.filter(commands, chosen.negate()), WatchedKeys.NONE);
@@ -598,7 +598,7 @@ public final class QueuedTransaction {
     @Override
     public void failure(Throwable cause) {
       if (changesData && WriteOutcome.of(cause) != WriteOutcome.NOT_APPLIED) {
-        lines.write(); // its commands may have taken effect, and a batch does not run again
+        lines.write(); // the commands may have taken effect, and a batch does not run again
       }
       release();
       charge.close();

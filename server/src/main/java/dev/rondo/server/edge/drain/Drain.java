@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The first step of a graceful shutdown: the node serves on while its clients move to other nodes.
  * The Sentinel port, the direct port and the readiness probe report the stop by themselves.
  *
- * @param awaitNoClients waits for so many milliseconds at most; whether all clients have left
+ * @param awaitNoClients waits at most for the given milliseconds; whether all clients have left
  */
 public record Drain(
     Config config,

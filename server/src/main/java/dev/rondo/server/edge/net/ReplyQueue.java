@@ -103,7 +103,7 @@ final class ReplyQueue {
       writeOrError(reply, writer);
     } else if (reply.encodedBytes() >= 0 && reply.encodedBytes() <= MAX_UNCOPIED_BYTES) {
       place.encoded = reply;
-      countEarly(reply.encodedBytes(), reply.encodedBytes()); // it will be outside the heap soon
+      countEarly(reply.encodedBytes(), reply.encodedBytes()); // the reply will leave the heap soon
     } else {
       keepApart(place, orError(reply));
     }

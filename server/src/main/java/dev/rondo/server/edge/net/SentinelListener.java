@@ -84,7 +84,7 @@ public final class SentinelListener {
     channel.pipeline().addLast(connection);
     connections.put(channel, connection);
     channel.closeFuture().addListener(_ -> connections.remove(channel));
-    if (!isOpen) { // it was accepted just before the port closed
+    if (!isOpen) { // the connection was accepted just before the port closed
       ChannelFuture _ = channel.close();
     }
   }

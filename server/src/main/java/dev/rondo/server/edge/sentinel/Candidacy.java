@@ -4,11 +4,11 @@ package dev.rondo.server.edge.sentinel;
 public interface Candidacy {
   /** How well this node can serve clients. */
   enum Fitness {
-    /** It cannot write, or is in a minority. Its view of the other nodes is unreliable. */
+    /** The node cannot write, or is in a minority. Its view of the other nodes is unreliable. */
     CUT_OFF,
-    /** It serves, but is catching up or stopping. */
+    /** The node serves, but is catching up or stopping. */
     SERVING,
-    /** It is in full service. */
+    /** The node is in full service. */
     READY
   }
 

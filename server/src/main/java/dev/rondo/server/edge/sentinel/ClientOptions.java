@@ -118,7 +118,7 @@ final class ClientOptions {
         request.requireSubcommandSize(3);
         boolean skips = request.keyword(2).equals("skip");
         isMuted = skips ? isMuted : new Arguments(request.allBytes(), 2).nextIs("OFF", "ON");
-        skippedReplies = skips ? 2 : 0; // its own and the next one
+        skippedReplies = skips ? 2 : 0; // this command's reply and the next one
       }
       default -> throw request.unknownSubcommand();
     }

@@ -10,7 +10,7 @@ public final class SentinelAvailability {
   /** How often {@link #tick} is called. */
   public static final int TICK_MILLIS = 50;
 
-  /** A node is offered after it was ready for so long, so that clients do not move to and fro. */
+  /** How long a node is ready before it is offered, so that clients do not move to and fro. */
   static final int STABLE_TICKS = 3000 / TICK_MILLIS;
 
   /** A shorter loss of contact disconnects no client. */

@@ -29,7 +29,7 @@ public final class SentinelClient {
           "REPLICAS <name>",
           "SENTINELS <name>");
 
-  /** For so long after a move, other sentinels may still name another master. */
+  /** How long after a move other sentinels may still name another master. */
   static final int DOUBT_TICKS = 10_000 / SentinelAvailability.TICK_MILLIS;
 
   private final Sentinel sentinel;

@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 final class BlockedClient {
   /** The state of the client. */
   enum State {
-    /** Its first attempt waits until earlier clients are served. */
+    /** The client's first attempt waits until earlier clients are served. */
     NEW,
     /** An attempt is in progress. */
     TRYING,
-    /** Its last attempt found nothing. */
+    /** The client's last attempt found nothing. */
     WAITING,
-    /** It has its reply, or has disconnected. */
+    /** The client has its reply, or has disconnected. */
     DONE
   }
 

@@ -52,7 +52,7 @@ final class Evictor {
   /** The size of further chunks, for data of which few keys may be evicted. */
   private static final int LONG_CHUNK = 1000;
 
-  /** After so many steps without a deletion the evictor pauses until it is started again. */
+  /** The steps without a deletion after which the evictor pauses until it is started again. */
   private static final int MAX_FRUITLESS_STEPS = 8;
 
   /** How often a scope without evictable keys is searched again. */

@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
  * enough candidates. Not thread-safe.
  */
 final class Search {
-  /** After so many chunks without an evictable key, a search ends. */
+  /** The chunks without an evictable key after which a search ends. */
   private static final int MAX_CHUNKS = 50;
 
   private static final int MAX_DRAWS = 1000;

@@ -28,7 +28,7 @@ public final class CopyBudget {
     take(VALUE_BYTES);
   }
 
-  /** To be called before so many bytes are allocated. */
+  /** To be called before {@code more} bytes are allocated. */
   public void take(long more) {
     bytes += more;
     if (bytes - checkedBytes > STEP_BYTES) {

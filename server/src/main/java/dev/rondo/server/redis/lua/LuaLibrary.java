@@ -70,7 +70,7 @@ public final class LuaLibrary {
     }
     Field field = Lua51Natives.class.getDeclaredField("loaded");
     field.setAccessible(true);
-    @SuppressWarnings("unchecked") // its declared type
+    @SuppressWarnings("unchecked") // the field's declared type
     AtomicReference<String> loaded = (AtomicReference<String>) field.get(null);
     loaded.set(name);
   }

@@ -4,11 +4,11 @@ import org.jspecify.annotations.Nullable;
 
 /** How a script ended. */
 public sealed interface LuaOutcome {
-  /** It returned a value. */
+  /** The script returned a value. */
   record Returned(LuaData value) implements LuaOutcome {}
 
   /**
-   * It failed.
+   * The script failed.
    *
    * @param error the message, starting with its error code
    * @param source the chunk that failed; null if the error occurred outside any chunk

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Those functions of the library {@code redis} that raise errors and take no command. */
+/** The functions of the library {@code redis} that raise errors and take no command. */
 final class RedisLibrary {
   private static final int MAX_LOG_LEVEL = 3;
   private static final int MAX_REPLICATION_FLAGS = 3;

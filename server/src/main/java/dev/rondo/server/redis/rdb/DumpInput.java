@@ -82,7 +82,7 @@ final class DumpInput {
     };
   }
 
-  /** Reads a count, and goes through so many items. */
+  /** Reads a count, and runs {@code item} once for each. */
   void repeat(Passage item) throws IOException {
     for (long left = checked(readLength()); left > 0; left--) {
       item.run();

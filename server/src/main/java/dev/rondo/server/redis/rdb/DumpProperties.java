@@ -7,7 +7,7 @@ import java.util.Map;
 
 /** The auxiliary fields at the start of a dump, such as {@code redis-ver}. Pure. */
 public final class DumpProperties {
-  /** The fields that Redis writes are within so many bytes. */
+  /** The length of a dump's start that holds all fields that Redis writes. */
   public static final int HEAD_BYTES = 1024;
 
   private DumpProperties() {}

@@ -84,7 +84,7 @@ final class DumpRecords {
         case MODULE_DATA -> skipModuleValue();
         case KEY_METADATA -> skipKeyMetadata();
         default -> {
-          if (!RdbType.isValue(kind)) { // such a record need not begin with a key
+          if (!RdbType.isValue(kind)) { // an unknown record need not begin with a key
             throw new UnsupportedRdbTypeException(kind);
           }
           values.accept(new Key(database, in.readString()), kind, expireAtMillis);
@@ -182,7 +182,7 @@ final class DumpRecords {
     }
   }
 
-  /** Skips a count, and so many items of lengths, strings and fixed bytes. */
+  /** Skips a count and its items, each of lengths, strings and fixed bytes. */
   private void skipItems(int lengths, int strings, int bytes) throws IOException {
     in.repeat(() -> {
       in.skipLengths(lengths);

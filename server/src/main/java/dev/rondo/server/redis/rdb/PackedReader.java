@@ -26,7 +26,7 @@ import java.util.List;
  *           c0 n(2)  d0 n(4)  e0 n(8)  f0 n(3)  fe n(1)   a signed number, little-endian
  *           f1 to fd                          the numbers 0 to 12
  * zipmap    fields(1) field... ff
- *   field   l string l unused(1) string, and so many unused bytes; l in 1 byte, or fe and in 4
+ *   field   l string l unused(1) string, and the unused bytes; l in 1 byte, or fe and in 4
  * intset    bytesEach(4) elements(4) n(bytesEach)...
  * </pre>
  *

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collections in the RDB format. Reads all encodings of Redis 2.2 to 8.4 and of Valkey, and writes
- * the plain ones, which every Redis since 4.0 reads: a length and that many strings. A hash has
- * fields and values in turn, a sorted set has a score after each member.
+ * the plain ones, which every Redis since 4.0 reads: a count and the strings. A hash has fields and
+ * values in turn, a sorted set has a score after each member.
  *
  * <p>Hashes with fields that expire have types of their own. Times are in milliseconds:
  *

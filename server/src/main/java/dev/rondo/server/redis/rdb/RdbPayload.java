@@ -76,7 +76,7 @@ public final class RdbPayload {
     return withFooter(writer, form.version());
   }
 
-  /** The same payload in parts of some kilobytes, each of which is computed when it is needed. */
+  /** A value's DUMP payload in parts of some kilobytes, each computed when it is needed. */
   public Iterator<byte[]> dumpInParts(RestoredValue value) {
     Form form = formOf(value);
     Iterator<Piece> pieces = form.pieces().iterator();

@@ -83,7 +83,7 @@ final class MessageReceiver {
     synchronized (position) {
       long next = position.first + position.counts.size();
       if (batch.first() < position.first) {
-        return Collections.nCopies(batch.messages().size(), 0); // its retry has overtaken it
+        return Collections.nCopies(batch.messages().size(), 0); // overtaken by its retry
       }
       if (batch.first() > next && batch.gap() != null) {
         Gap gap = batch.gap();
@@ -171,7 +171,7 @@ final class MessageReceiver {
     };
   }
 
-  /** Closes the subscribers that were connected so long ago, when messages were lost. */
+  /** Closes the subscribers that were connected {@code agoMillis} ago, when messages were lost. */
   private void close(long agoMillis, Predicate<Subscriptions.Name> isAffected) {
     long nowMillis = clock.millis();
     int closed =

@@ -60,7 +60,7 @@ final class Versions {
     }
     if (failed || request.wasRetried) {
       if (inDoubt.size() == MAX_IN_DOUBT) {
-        return 0; // it stays the session's last write, so it cannot overwrite a later one
+        return 0; // this stays the session's last write, so it cannot overwrite a later one
       }
       inDoubt.add(new Write(session, request.version));
     }

@@ -20,7 +20,7 @@ final class JvmOptions {
 
   private static final long MAX_RESERVE_PERCENT = 10;
 
-  /** These two and the stacks fill the fixed part of {@link MemoryPlan#runtimeBytes}. */
+  /** Metaspace, code and stacks fill the fixed part of {@link MemoryPlan#runtimeBytes}. */
   private static final int METASPACE_MEGABYTES = 64;
 
   private static final int CODE_MEGABYTES = 64;
@@ -37,7 +37,7 @@ final class JvmOptions {
     // Netty counts its direct memory apart from the JVM: the same bound for it
     options.add("-Dio.netty.maxDirectMemory=" + plan.directBytes());
     options.add("-XX:MaxMetaspaceSize=" + METASPACE_MEGABYTES + "m");
-    // Otherwise loading classes starts a collection, which shrinks the empty heap. Whenever it
+    // Without this, loading classes starts a collection, which shrinks the empty heap. Whenever it
     // grows again, the young generation moves to pages that the system has yet to provide.
     options.add("-XX:MetaspaceSize=" + METASPACE_MEGABYTES + "m");
     options.add("-XX:ReservedCodeCacheSize=" + CODE_MEGABYTES + "m");

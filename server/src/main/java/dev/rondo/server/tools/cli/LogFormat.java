@@ -26,7 +26,7 @@ public final class LogFormat extends ContextAwareBase implements Configurator {
     root.setLevel(Level.WARN);
     loggers.getLogger("dev.rondo").setLevel(Level.INFO); // until the setting loglevel is read
     loggers.getLogger("io.netty").setLevel(Level.WARN);
-    loggers.getLogger("software.amazon").setLevel(Level.OFF); // its lines may have credentials
+    loggers.getLogger("software.amazon").setLevel(Level.OFF); // the SDK may log credentials
     loggers.getLogger("com.moilioncircle").setLevel(Level.OFF); // rondo import reports its failures
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }

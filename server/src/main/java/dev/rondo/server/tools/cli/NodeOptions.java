@@ -180,7 +180,7 @@ final class NodeOptions {
     }
   }
 
-  /** As above, with a given timeout. */
+  /** Sends requests to the node at an address, with a given timeout. */
   List<RedisValue> ask(
       String otherHost, int otherPort, List<List<String>> requests, Duration timeout)
       throws IOException, InterruptedException {

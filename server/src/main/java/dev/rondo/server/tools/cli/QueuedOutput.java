@@ -30,7 +30,7 @@ final class QueuedOutput {
 
   /**
    * @param writer runs tasks on a thread that may wait
-   * @param lineOfLoss makes the line that reports so many dropped ones
+   * @param lineOfLoss makes the line that reports a number of dropped ones
    */
   QueuedOutput(Consumer<byte[]> target, Executor writer, LongFunction<byte[]> lineOfLoss) {
     this.target = target;

@@ -4,11 +4,11 @@ package dev.rondo.server.tools.migration;
 public enum ExtraKeys {
   /** The target must be empty, unless an interrupted copy is resumed. */
   REFUSE(""),
-  /** They stay: an import merges the source into the target. */
+  /** The keys stay: an import merges the source into the target. */
   KEEP(" --replace"),
-  /** They stay, and are a problem: after a rollback they are sessions that have ended. */
+  /** The keys stay, and are a problem: after a rollback they are sessions that have ended. */
   COUNT(" --replace"),
-  /** They are deleted. */
+  /** The keys are deleted. */
   DELETE(" --mirror");
 
   private final String option;

@@ -32,7 +32,7 @@ final class LiveMigration implements MigrationTask {
   private static final long CHECK_MILLIS = 1_000;
   private static final long FEED_WAIT_MILLIS = 5_000;
 
-  /** For the time left: reading a value takes about so much longer than looking up a name. */
+  /** For the time left: about how many look-ups of a name take as long as reading a value. */
   private static final long VALUE_COST = 8;
 
   /** How often a key may break the connection before it is skipped. */

@@ -42,7 +42,7 @@ final class Verifier implements Closeable {
     return comparison.target();
   }
 
-  /** Those keys that are not the same in both servers. */
+  /** The keys that are not the same in both servers. */
   List<Key> differing(List<Key> keys) throws IOException {
     long[] bytes = {0};
     List<Key> differing =
@@ -52,7 +52,7 @@ final class Verifier implements Closeable {
     return differing;
   }
 
-  /** Those keys that the source does not have. */
+  /** The keys that the source does not have. */
   List<Key> missing(List<Key> keys) throws IOException {
     for (Key key : keys) {
       source.send(key, EXISTS, key.bytes());

@@ -71,7 +71,7 @@ public final class ScratchDirectory implements AutoCloseable {
     }
   }
 
-  /** It is renamed first, because at exit other threads may still be adding files. */
+  /** Renames the directory first, because at exit other threads may still be adding files. */
   private synchronized void delete() throws IOException {
     try (lock) {
       if (Files.exists(path)) {

@@ -24,7 +24,7 @@ final class Ceilings {
   private static final double SWEEP_MICROS_PER_MILLI = 62;
   private static final double COLLECT_MICROS_PER_MILLI = 7;
 
-  /** So many threads nearly reach the collector's ceiling. A node has one fewer than CPUs. */
+  /** Enough threads to nearly reach the collector's ceiling. A node has one fewer than CPUs. */
   private static final int COLLECTOR_THREADS = 4;
 
   private Ceilings() {}

@@ -18,11 +18,11 @@ public final class CatalogEdit {
 
   /** What RESTORE does with the libraries that exist (Redis command page FUNCTION RESTORE). */
   public enum Policy {
-    /** They are deleted. */
+    /** The existing libraries are deleted. */
     FLUSH,
-    /** They stay; a new library with an existing name is an error. */
+    /** The existing libraries stay; a new library with an existing name is an error. */
     APPEND,
-    /** They stay, unless a new one has the same name. */
+    /** The existing libraries stay, unless a new one has the same name. */
     REPLACE
   }
 

@@ -236,8 +236,8 @@ public final class Execution {
   }
 
   /**
-   * Writes a line of so many bytes when the attempt has succeeded, whether it has changed anything
-   * or not.
+   * Writes a line of length {@code bytes} when the attempt has succeeded, whether it has changed
+   * anything or not.
    */
   public void whenDone(Runnable task, long bytes) {
     if (done) {

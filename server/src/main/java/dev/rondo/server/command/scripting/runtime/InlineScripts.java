@@ -38,10 +38,10 @@ public final class InlineScripts {
   /** A few instructions or commands may take long on large values. */
   private static final long SLOW_NANOS = 2_000_000;
 
-  /** One slow run may come from a pause of the JVM or the machine, so it takes so many in a row. */
+  /** Slow runs in a row that start a backoff: one may come from a pause of the JVM or machine. */
   private static final int MAX_SLOW_RUNS = 3;
 
-  /** No pause explains a run that takes so long. */
+  /** The duration of a run that no pause explains. */
   private static final long VERY_SLOW_NANOS = 200_000_000;
 
   /** A script's run in a transaction. */
@@ -51,7 +51,7 @@ public final class InlineScripts {
 
   /** What is known of a script. Threads may race, which only changes when it is tried. */
   private static final class History {
-    /** So many calls use the threads before it is tried again. */
+    /** How many calls use the threads before the script is tried inline again. */
     int backoffCalls = 1;
 
     int slowRuns;

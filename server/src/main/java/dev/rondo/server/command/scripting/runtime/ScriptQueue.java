@@ -39,7 +39,7 @@ final class ScriptQueue {
       return false;
     }
 
-    /** Its queue; tasks without keys wait for no other. */
+    /** The task's queue; tasks without keys wait for no other. */
     default int lane() {
       return keys().isEmpty() ? -1 : laneOf(keys().iterator().next().slot(), isLocal());
     }

@@ -374,7 +374,7 @@ final class ScriptRun<T extends @Nullable Object>
     return isTooSlow || leader.transaction().isDoomed();
   }
 
-  /** Its run as a follower was discarded. */
+  /** Queues this run again after its attempt as a follower was discarded. */
   private void returnToQueue() {
     leader = this;
     scriptThreads.ended(execution);
