@@ -69,7 +69,7 @@ public final class TreeElements extends MapElements {
     this.changes = changes;
   }
 
-  /** The same elements in a tree. The array knows the orders of both trees. */
+  /** An array's elements in a tree. The array knows the orders of both trees. */
   static TreeElements of(DataType type, ArrayElements array) {
     PageTree empty = PageTree.empty(new ElementMeasure(type));
     Edit[] all = new Edit[array.size()];
@@ -90,13 +90,13 @@ public final class TreeElements extends MapElements {
         : of(type, ArrayElements.inMemory(elements));
   }
 
-  /** The same elements with edits of each tree; the caller keeps both consistent. */
+  /** A copy with edits of each tree; the caller keeps both consistent. */
   TreeElements withEdits(List<Edit> edits, List<Edit> rankEdits) {
     return with(collection, elements.edit(edits), byValue == null ? null : byValue.edit(rankEdits));
   }
 
   /**
-   * The same elements with more at the end of the first tree.
+   * A copy with more elements at the end of the first tree.
    *
    * @param ranks receives the keys that the second tree needs for them
    */
@@ -162,7 +162,7 @@ public final class TreeElements extends MapElements {
     return resident ? () -> {} : elements.pin();
   }
 
-  /** The same elements, with pages read from elsewhere. */
+  /** A copy whose pages are read from {@code source}. */
   public TreeElements from(PageSource source) {
     return with(collection, elements.from(source), byValue == null ? null : byValue.from(source));
   }
@@ -178,7 +178,7 @@ public final class TreeElements extends MapElements {
   }
 
   /**
-   * The same elements as a row keeps them: as the collection with this id, and from now on {@link
+   * The elements as a row keeps them: as the collection with this id, and from now on {@link
    * #changesSince} counts from here.
    */
   public TreeElements keptAs(long id) {
@@ -197,7 +197,7 @@ public final class TreeElements extends MapElements {
     }
   }
 
-  /** The same elements, whose pages are all stored, without those that are held in memory. */
+  /** A copy that holds no pages in memory; all must be stored. */
   public TreeElements released() {
     return new TreeElements(
         type,
@@ -209,7 +209,7 @@ public final class TreeElements extends MapElements {
   }
 
   /**
-   * The same elements, which hold only the pages that are not stored.
+   * A copy that holds only the pages that are not stored.
    *
    * @param source has all others
    */
@@ -421,7 +421,7 @@ public final class TreeElements extends MapElements {
   }
 
   /**
-   * The same elements after edits of the first tree.
+   * The elements after edits of the first tree.
    *
    * @param edits each key once; the list is sorted here
    * @param allChanges the result of {@link #changesSince} afterwards

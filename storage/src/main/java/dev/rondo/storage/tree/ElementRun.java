@@ -179,7 +179,7 @@ public final class ElementRun {
 
   // Other runs.
 
-  /** The same run with a changed copy of its {@link #bytes}, in which only values differ. */
+  /** This run with a changed copy of its {@link #bytes}, in which only values differ. */
   public ElementRun withBytes(byte[] changed) {
     return new ElementRun(changed, offsets);
   }
@@ -191,7 +191,7 @@ public final class ElementRun {
         : new ElementRun(bytes, Arrays.copyOfRange(offsets, 2 * from, 2 * to + 1));
   }
 
-  /** The same elements, which keep little else in memory. */
+  /** This run in a form that keeps little else in memory. */
   ElementRun trimmed() {
     return length() >= bytes.length - bytes.length / 8 ? this : concat(List.of(this));
   }

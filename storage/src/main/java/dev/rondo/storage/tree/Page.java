@@ -10,7 +10,7 @@ public sealed interface Page {
   /** About how many bytes it takes in memory, without pages that it refers to. */
   int weightBytes();
 
-  /** The same page, which does not keep the pages in memory that it refers to; all are stored. */
+  /** This page without the pages that it refers to in memory; all of them are stored. */
   Page alone();
 
   /** Elements; at least one, unless the tree is empty. */

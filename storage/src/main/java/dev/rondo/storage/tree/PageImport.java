@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * gets more, too. So a whole collection takes few requests. Thread-safe.
  */
 public final class PageImport implements PageSource {
-  /** After so many misses, each brings one more page. */
+  /** The number of misses after which each miss brings one more page. */
   private static final int MISSES_FOR_A_PAGE = 8;
 
   /** About the children of two parents. */

@@ -63,7 +63,7 @@ public final class PageRef {
     id = newId;
   }
 
-  /** The same reference without the page, which must be stored. */
+  /** This reference without the page, which must be stored. */
   PageRef released() {
     if (!isStored()) {
       throw new IllegalStateException("a page that is not stored is given up");
@@ -71,7 +71,7 @@ public final class PageRef {
     return page == null ? this : new PageRef(firstKey, summary, id);
   }
 
-  /** The same reference without the pages that are stored, here and below. */
+  /** This reference without the pages that are stored, here and below. */
   PageRef withoutStored() {
     if (isStored()) {
       return released();

@@ -59,7 +59,7 @@ public final class PageTree {
     return new PageTree(NOTHING, PageSource.NONE, measure, 0);
   }
 
-  /** The same tree with another source for its stored pages. */
+  /** This tree with another source for its stored pages. */
   public PageTree from(PageSource otherSource) {
     return new PageTree(root, otherSource, measure, heldBytes);
   }
@@ -317,12 +317,12 @@ public final class PageTree {
     return heldBytes;
   }
 
-  /** The same tree, all of it stored, without pages that it holds itself. */
+  /** This tree, all of it stored, without pages that it holds itself. */
   public PageTree released() {
     return new PageTree(root.released(), source, measure, 0);
   }
 
-  /** The same tree, which holds only the pages that are not stored. */
+  /** This tree, holding only the pages that are not stored. */
   public PageTree withoutStored() {
     PageRef lighter = root.withoutStored();
     return new PageTree(lighter, source, measure, lighter.heldBytes());

@@ -252,7 +252,7 @@ final class TreeEditor {
     return end;
   }
 
-  /** The same pages, but each new one that is small joined with one beside it. */
+  /** Joins each new page that is small with one beside it. */
   private List<PageRef> joined(List<PageRef> pages, boolean areLeaves) {
     List<PageRef> joined = new ArrayList<>(pages.size());
     for (PageRef next : pages) {

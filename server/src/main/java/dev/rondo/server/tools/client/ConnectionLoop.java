@@ -17,7 +17,7 @@ public interface ConnectionLoop {
 
     void flush();
 
-    /** Its listener hears no more of it. */
+    /** Closes the connection without telling its listener. */
     void close();
   }
 

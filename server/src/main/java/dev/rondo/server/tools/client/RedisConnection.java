@@ -51,7 +51,7 @@ public final class RedisConnection implements Closeable {
   }
 
   /**
-   * As above.
+   * Connects to a server.
    *
    * @param isReserved whether to ask Rondo for a connection beyond {@code maxclients}
    */
