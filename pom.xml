@@ -270,7 +270,7 @@
         <version>${bucket4j.version}</version>
       </dependency>
       <dependency>
-        <!-- guides the long runs of scripts/fuzz by coverage -->
+        <!-- guides the long runs of scripts/dev/fuzz by coverage -->
         <groupId>com.code-intelligence</groupId>
         <artifactId>jazzer</artifactId>
         <version>${jazzer.version}</version>
@@ -513,7 +513,7 @@
   </build>
 
   <profiles>
-    <!-- builds without the checks of scripts/lint; scripts/start and scripts/test use it -->
+    <!-- builds without the checks of scripts/dev/lint; scripts/start and scripts/test use it -->
     <profile>
       <id>fast</id>
       <properties>
@@ -551,7 +551,7 @@
       </properties>
     </profile>
 
-    <!-- for scripts/coverage, which adds the nodes' processes and writes one report for all modules -->
+    <!-- for scripts/dev/coverage, which adds the nodes' processes and writes one report for all modules -->
     <profile>
       <id>coverage</id>
       <properties>

@@ -168,4 +168,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 50Gi}
-# Written by "scripts/chart generate" from deploy/chart: 8c03fefe3d9d9d26
+# Written by "scripts/dev/chart generate" from deploy/chart: 4f4cfebd22bf01d8

@@ -221,7 +221,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- scripts/remove-rules runs scenarios without Maven -->
+      <!-- scripts/dev/remove-rules runs scenarios without Maven -->
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
       <scope>test</scope>

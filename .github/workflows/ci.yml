@@ -21,7 +21,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 300
     container:
-      image: debian:12 # scripts/install-test-tools names its packages
+      image: debian:12 # scripts/dev/install-test-tools names its packages
       # The drills create network namespaces. The init process reaps killed nodes.
       options: --init --privileged --shm-size 1g
     env:
@@ -59,7 +59,7 @@ jobs:
         timeout-minutes: 60
       - name: Release check
         if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-        run: scripts/release-check
+        run: scripts/dev/release-check
       - uses: actions/upload-artifact@v6
         if: failure()
         with:

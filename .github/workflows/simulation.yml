@@ -26,7 +26,7 @@ jobs:
           maven-version: 3.10.3
       - name: Search with fresh seeds
         shell: bash # with pipefail
-        run: scripts/simulate --minutes 240 --keep-going | tee simulation.log
+        run: scripts/dev/simulate --minutes 240 --keep-going | tee simulation.log
       - uses: actions/upload-artifact@v6
         if: always()
         with:

@@ -38,6 +38,6 @@ function list(title, prerequisites,    reason, found) {
 
 END {
   list("test: skipped because the case does not apply to one of the servers, or to this run:", 0)
-  list("test: skipped because this machine lacks something; see scripts/install-test-tools:", 1)
+  list("test: skipped because this machine lacks something; see scripts/dev/install-test-tools:", 1)
   printf "test: %d tests, %d failed, %d skipped\n", tests, failed, skipped
 }

@@ -1,4 +1,4 @@
-# Turns everything on, for scripts/chart validate.
+# Turns everything on, for scripts/dev/chart validate.
 imagePullSecrets: [{name: registry}]
 nodes: 4
 volume: {size: 100Gi, storageClass: fast}

@@ -78,6 +78,6 @@ public record Scenario(String testClass, String method, Consumer<Simulation> bod
   }
 
   private String simulate(long seed) {
-    return "scripts/simulate --test %s --seed %d".formatted(method, seed);
+    return "scripts/dev/simulate --test %s --seed %d".formatted(method, seed);
   }
 }

@@ -78,7 +78,7 @@ final class SearchTest {
     assertThat(Collections.frequency(played, "other")).isLessThan(2);
     assertThat(output.toString(StandardCharsets.UTF_8))
         .contains("seed 1000 failed", "reduced from 20 steps to 2", "fault 16")
-        .contains("scripts/simulate --test failing --seed 1000 --steps s3,s16\n");
+        .contains("scripts/dev/simulate --test failing --seed 1000 --steps s3,s16\n");
     assertThat(failing.run(1000, Set.of("s3", "s16")).failure()).isNotNull();
   }
 

@@ -68,7 +68,7 @@ class ClusterLibrariesTest {
         "phpredis is not installed");
     Prerequisites.require(
         Files.isExecutable(Path.of(PYTHON)),
-        "redis-py is not installed, see scripts/install-redis-py");
+        "redis-py is not installed, see scripts/dev/install-redis-py");
   }
 
   @AfterEach

@@ -50,7 +50,7 @@ class CommandPageTest {
     if (Boolean.getBoolean("rondo.docs.write")) {
       Files.writeString(PAGE, made, UTF_8);
     } else {
-      assertThat(page).as("out of date: run scripts/command-table").isEqualTo(made);
+      assertThat(page).as("out of date: run scripts/dev/command-table").isEqualTo(made);
     }
   }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A cluster whose nodes are paused, killed and stopped, one at a time, replies to its clients as a
- * single Redis server would. {@code scripts/scenario-faults} runs this for longer.
+ * single Redis server would. {@code scripts/dev/scenario-faults} runs this for longer.
  */
 @ReusesCluster
 class LinearizableClusterTest {

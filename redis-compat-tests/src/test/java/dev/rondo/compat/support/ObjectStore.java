@@ -80,7 +80,7 @@ public final class ObjectStore implements AutoCloseable {
 
   /**
    * Starts the server that the variable {@code WEED} names, or that {@code
-   * scripts/install-seaweedfs} has installed. Skips the test if there is none.
+   * scripts/dev/install-seaweedfs} has installed. Skips the test if there is none.
    */
   public static ObjectStore start(Path directory) throws IOException {
     Path executable =
@@ -88,7 +88,7 @@ public final class ObjectStore implements AutoCloseable {
             .toAbsolutePath();
     Prerequisites.require(
         Files.isExecutable(executable),
-        "SeaweedFS is not installed, see scripts/install-seaweedfs");
+        "SeaweedFS is not installed, see scripts/dev/install-seaweedfs");
     ObjectStore store = new ObjectStore(executable, directory);
     try {
       store.awaitBucket();

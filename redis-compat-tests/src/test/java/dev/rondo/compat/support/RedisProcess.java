@@ -42,8 +42,8 @@ public final class RedisProcess extends ServerProcess {
 
   /**
    * Starts the Redis 8 that the variable {@code REDIS8_SERVER} names, or that {@code
-   * scripts/install-redis} has installed, or that is on the {@code PATH}. Skips the test if there
-   * is none.
+   * scripts/dev/install-redis} has installed, or that is on the {@code PATH}. Skips the test if
+   * there is none.
    */
   public static RedisProcess startVersion8(String... options) {
     RedisProcess redis = new RedisProcess(requireVersion8(), List.of(options));
@@ -75,7 +75,7 @@ public final class RedisProcess extends ServerProcess {
             .filter(RedisProcess::isVersion8)
             .findFirst();
     Prerequisites.require(
-        executable.isPresent(), "Redis 8 is not installed, see scripts/install-redis");
+        executable.isPresent(), "Redis 8 is not installed, see scripts/dev/install-redis");
     return executable.orElseThrow();
   }
 

@@ -281,7 +281,7 @@ public final class RondoProcess extends ServerProcess {
         "rondo.java", Path.of(System.getProperty("java.home"), "bin", "java").toString());
   }
 
-  /** Set by {@code scripts/coverage}, in the environment so that the drills inherit it. */
+  /** Set by {@code scripts/dev/coverage}, in the environment so that the drills inherit it. */
   private static List<String> coverageAgents() {
     String agents = System.getenv().getOrDefault("COVERAGE_AGENTS", "");
     return agents.isEmpty() ? List.of() : List.of(agents.split(" "));

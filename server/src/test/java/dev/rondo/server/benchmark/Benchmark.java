@@ -81,7 +81,7 @@ abstract class Benchmark implements Callable<Integer> {
               .map(word -> word.matches("\\S+") ? word : "'" + word + "'")
               .collect(Collectors.joining(" "))
               .replaceAll(" --write[ =]\\S+| --$", "");
-      print("Measured with `scripts/benchmark %s` on %s.".formatted(command, testbed));
+      print("Measured with `scripts/dev/benchmark %s` on %s.".formatted(command, testbed));
     }
     if (section != null) {
       String tables = Matcher.quoteReplacement("\n\n" + printed);

@@ -171,14 +171,16 @@ abstract class LibraryBenchmark extends Benchmark {
     @Override
     Process startLibrary(Testbed testbed) throws Exception {
       String libraries =
-          testbed.run(Testbed.ROOT.resolve("scripts/lib/fetch-library"), "spring-session").strip();
+          testbed
+              .run(Testbed.ROOT.resolve("scripts/dev/lib/fetch-library"), "spring-session")
+              .strip();
       return testbed.start(
           Testbed.JAVA,
           "-XX:TieredStopAtLevel=1",
           "-XX:+UseSerialGC",
           "-cp",
           libraries,
-          Testbed.ROOT.resolve("scripts/lib/SpringLoad.java"));
+          Testbed.ROOT.resolve("scripts/dev/lib/SpringLoad.java"));
     }
 
     @Override
@@ -201,7 +203,7 @@ abstract class LibraryBenchmark extends Benchmark {
     @Override
     Process startLibrary(Testbed testbed) throws Exception {
       String directory =
-          testbed.run(Testbed.ROOT.resolve("scripts/lib/fetch-library"), "bullmq").strip();
+          testbed.run(Testbed.ROOT.resolve("scripts/dev/lib/fetch-library"), "bullmq").strip();
       return testbed.start("node", Path.of(directory, "queue-load.js"));
     }
 

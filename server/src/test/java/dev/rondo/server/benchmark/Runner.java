@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The program behind {@code scripts/benchmark}. Each workload is a {@link Benchmark}. */
+/** The program behind {@code scripts/dev/benchmark}. Each workload is a {@link Benchmark}. */
 @Command(
-    name = "scripts/benchmark",
+    name = "scripts/dev/benchmark",
     subcommands = {
       WebBenchmark.class,
       LibraryBenchmark.SpringSession.class,

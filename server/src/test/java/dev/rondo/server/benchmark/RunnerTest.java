@@ -33,7 +33,7 @@ class RunnerTest {
 
   @Test
   void theScriptListsEveryWorkload() throws IOException {
-    String script = Files.readString(Testbed.ROOT.resolve("scripts/benchmark"));
+    String script = Files.readString(Testbed.ROOT.resolve("scripts/dev/benchmark"));
     assertThat(Runner.commandLine().getSubcommands().keySet())
         .allMatch(name -> script.contains("\n  " + name + " "));
   }

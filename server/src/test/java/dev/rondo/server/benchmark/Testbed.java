@@ -300,14 +300,14 @@ final class Testbed implements AutoCloseable {
     return output;
   }
 
-  /** Runs a workload of scripts/load, and returns its output. */
+  /** Runs a workload of scripts/dev/load, and returns its output. */
   String load(Object... arguments) throws Exception {
     return run(
             JAVA, "-XX:+UseSerialGC", "-cp", CLASS_PATH, Load.class.getName(), List.of(arguments))
         .strip();
   }
 
-  /** Sends the requests that a workload of scripts/load prints; returns redis-cli's summary. */
+  /** Sends the requests that a workload of scripts/dev/load prints; returns redis-cli's summary. */
   String pipe(Servers servers, int database, Object... arguments) throws Exception {
     Process cli = start("redis-cli", "-p", servers.port(), "-n", database, "--pipe");
     Future<byte[]> output = Benchmark.inBackground(cli.getInputStream()::readAllBytes);

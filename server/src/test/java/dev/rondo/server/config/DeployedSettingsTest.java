@@ -106,7 +106,7 @@ class DeployedSettingsTest {
     sum.update(manifests.substring(0, lastLine).getBytes(UTF_8));
 
     assertThat(manifests.substring(lastLine))
-        .as("change deploy/chart, and run scripts/chart generate")
+        .as("change deploy/chart, and run scripts/dev/chart generate")
         .endsWith(HexFormat.of().formatHex(sum.digest(), 0, 8) + "\n");
   }
 
@@ -119,7 +119,7 @@ class DeployedSettingsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"../deploy", "../scripts"})
+  @ValueSource(strings = {"../deploy", "../scripts", "../scripts/dev"})
   void noVariableOfAScriptOrAUnitIsAnUnknownSetting(Path directory) throws IOException {
     try (Stream<Path> all = Files.list(directory)) {
       for (Path file : all.filter(Files::isRegularFile).toList()) {

@@ -6,7 +6,7 @@ import java.util.List;
 
 /** Code that is given arbitrary bytes. It may refuse them, but only in the way that it declares. */
 interface FuzzTarget extends AutoCloseable {
-  /** The kinds of input, as {@code scripts/fuzz} names them. */
+  /** The kinds of input, as {@code scripts/dev/fuzz} names them. */
   List<String> KINDS = List.of("scripts", "requests", "dumps", "settings", "messages", "files");
 
   /** The target of a kind, which keeps its files in an empty directory. */

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/** What Jazzer calls in the long runs of {@code scripts/fuzz}. */
+/** What Jazzer calls in the long runs of {@code scripts/dev/fuzz}. */
 public final class JazzerEntry {
   private static FuzzTarget target;
 

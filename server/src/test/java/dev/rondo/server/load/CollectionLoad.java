@@ -28,7 +28,8 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * Measures one column of scripts/benchmark collections, and prints lines of "what|target|result".
+ * Measures one column of scripts/dev/benchmark collections, and prints lines of
+ * "what|target|result".
  */
 final class CollectionLoad {
   private static final int SMALL = 1000;

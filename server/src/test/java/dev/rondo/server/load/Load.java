@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * One run of the load tool of the benchmark scripts. {@code scripts/load --help} describes the
+ * One run of the load tool of the benchmark scripts. {@code scripts/dev/load --help} describes the
  * workloads and their arguments.
  *
  * @param arguments the name of a workload, and its arguments

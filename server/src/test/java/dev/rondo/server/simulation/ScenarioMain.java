@@ -11,7 +11,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/** Runs scenarios without Maven, for {@code scripts/remove-rules}. */
+/** Runs scenarios without Maven, for {@code scripts/dev/remove-rules}. */
 final class ScenarioMain {
   private ScenarioMain() {}
 

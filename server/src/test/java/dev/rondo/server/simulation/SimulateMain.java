@@ -23,8 +23,8 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 import org.slf4j.LoggerFactory;
 
 /**
- * The program behind {@code scripts/simulate}, whose flags it gets as system properties. Exits with
- * 1 if a seed fails, and with 2 if no scenario has the name.
+ * The program behind {@code scripts/dev/simulate}, whose flags it gets as system properties. Exits
+ * with 1 if a seed fails, and with 2 if no scenario has the name.
  */
 final class SimulateMain {
   private static final String PREFIX = "rondo.simulation.";

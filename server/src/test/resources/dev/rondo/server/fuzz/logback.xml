@@ -1,4 +1,4 @@
-<!-- For scripts/fuzz: damaged input causes many warnings, and only errors are of interest. -->
+<!-- For scripts/dev/fuzz: damaged input causes many warnings, and only errors are of interest. -->
 <configuration>
   <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>

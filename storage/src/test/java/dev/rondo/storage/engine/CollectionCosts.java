@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Measures the collector while sessions are replaced at random, for {@code scripts/benchmark
+ * Measures the collector while sessions are replaced at random, for {@code scripts/dev/benchmark
  * collector}. Prints a line for each round, or for each interval.
  *
  * <p>Arguments: an empty directory, the number of sessions, their size, and either {@code rounds}

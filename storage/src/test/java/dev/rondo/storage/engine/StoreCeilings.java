@@ -41,9 +41,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures each serial stage of a store by its CPU time, for {@code scripts/benchmark ceilings}.
- * Needs Linux. Prints a line for each stage: its name, microseconds per operation, the ceiling per
- * second, and the kind of operation.
+ * Measures each serial stage of a store by its CPU time, for {@code scripts/dev/benchmark
+ * ceilings}. Needs Linux. Prints a line for each stage: its name, microseconds per operation, the
+ * ceiling per second, and the kind of operation.
  *
  * <p>Arguments: an empty directory, the number of rows, and the number of read threads. It leaves a
  * store in {@code store} of which about half of the rows are tombstones. With a fourth argument, it

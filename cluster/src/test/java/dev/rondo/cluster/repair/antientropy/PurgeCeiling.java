@@ -31,7 +31,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
- * Measures the purge of tombstones, for {@code scripts/benchmark ceilings}. The argument is the
+ * Measures the purge of tombstones, for {@code scripts/dev/benchmark ceilings}. The argument is the
  * store that {@code StoreCeilings} has left, and the output has the same form.
  */
 public final class PurgeCeiling {

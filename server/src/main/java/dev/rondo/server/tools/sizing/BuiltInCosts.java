@@ -2,7 +2,7 @@ package dev.rondo.server.tools.sizing;
 
 /**
  * The measurements that {@code rondo plan} starts from: three nodes with default settings and plain
- * clients, at two rates. {@code scripts/benchmark plan} prints the figures to enter here.
+ * clients, at two rates. {@code scripts/dev/benchmark plan} prints the figures to enter here.
  */
 public final class BuiltInCosts {
   public static final String RELEASE = "0.4.0";

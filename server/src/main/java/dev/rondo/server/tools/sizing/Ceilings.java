@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * The stages of a node that more CPUs do not speed up. The figures are those of {@code
- * scripts/benchmark ceilings} in {@code docs/internals/CAPACITY.md}.
+ * scripts/dev/benchmark ceilings} in {@code docs/internals/CAPACITY.md}.
  */
 final class Ceilings {
   private static final double LOGGED_SETS_PER_SECOND = 380_000;

@@ -17,7 +17,7 @@ import org.springframework.session.data.redis.config.annotation.web.http.RedisHt
 import org.springframework.session.data.redis.config.annotation.web.http.RedisIndexedHttpSessionConfiguration;
 
 /**
- * The load of scripts/benchmark spring-session: three applications, each with one shared connection.
+ * The load of scripts/dev/benchmark spring-session: three applications, each with one shared connection.
  *
  * <p>Each line of the input is a round: SECONDS RATE default|indexed PORT NODES. A RATE of 0 is
  * the highest. The answer is a line: web requests, web requests per second, and errors.

@@ -1,4 +1,4 @@
-// The load of scripts/benchmark bullmq: BullMQ with 20 workers and as many producers.
+// The load of scripts/dev/benchmark bullmq: BullMQ with 20 workers and as many producers.
 //
 // Each line of the input is a round: SECONDS RATE CLIENTS PREFIX FIRST PORT NODES. The workers and producers share CLIENTS
 // connections of each kind, which use the ports from PORT on in turn, beginning with PORT + FIRST. A RATE of 0 is the highest.

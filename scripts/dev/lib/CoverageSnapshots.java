@@ -8,7 +8,7 @@ import java.util.UUID;
 import org.jacoco.agent.rt.RT;
 
 /**
- * A Java agent for scripts/coverage that saves JaCoCo's data periodically. JaCoCo itself saves it
+ * A Java agent for scripts/dev/coverage that saves JaCoCo's data periodically. JaCoCo itself saves it
  * only at a normal exit, but the tests kill most nodes.
  */
 public final class CoverageSnapshots extends TimerTask {
