@@ -190,11 +190,7 @@ final class ClusterQueries {
 
   /** Starts a comparison of all slots on a node. */
   void beginRepair(String host, int port) throws IOException, InterruptedException {
-    RedisValue answer =
-        node.ask(host, port, List.of(List.of("CLUSTER", "REPAIR", "START"))).getFirst();
-    if (!(answer instanceof RedisValue.Text)) {
-      throw node.unexpected(answer.toString());
-    }
+    node.textOf(node.ask(host, port, List.of(List.of("CLUSTER", "REPAIR", "START"))));
   }
 
   private RedisValue ask(List<String> request) throws IOException, InterruptedException {

@@ -1,6 +1,5 @@
 package dev.rondo.server.tools.cli;
 
-import dev.rondo.server.redis.reply.RedisValue;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -37,11 +36,7 @@ final class ForgetCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     List<String> request =
         force ? List.of("CLUSTER", "FORCE", "FORGET", id) : List.of("CLUSTER", "FORGET", id);
-    RedisValue answer = node.ask(List.of(request)).getFirst();
-    if (!(answer instanceof RedisValue.Text text)) {
-      throw node.unexpected(answer.toString());
-    }
-    spec.commandLine().getOut().println(text.value());
+    spec.commandLine().getOut().println(node.textOf(node.ask(List.of(request))));
     return 0;
   }
 }

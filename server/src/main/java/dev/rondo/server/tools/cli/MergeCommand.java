@@ -1,6 +1,5 @@
 package dev.rondo.server.tools.cli;
 
-import dev.rondo.server.redis.reply.RedisValue;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -40,10 +39,7 @@ final class MergeCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     ClusterQueries queries = new ClusterQueries(node);
     Object former = queries.plan().get("cluster");
-    RedisValue answer = node.ask(List.of(List.of("CLUSTER", "MERGE", id))).getFirst();
-    if (!(answer instanceof RedisValue.Text)) {
-      throw node.unexpected(answer.toString());
-    }
+    node.textOf(node.ask(List.of(List.of("CLUSTER", "MERGE", id))));
     for (int i = 0; i < MAX_CHECKS; i++) {
       if (!Objects.equals(queries.plan().get("cluster"), former)) {
         spec.commandLine()

@@ -1,5 +1,6 @@
 package dev.rondo.server.tools.cli;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.rondo.server.config.ConfigSources;
 import dev.rondo.server.edge.tls.TlsContexts;
 import dev.rondo.server.redis.reply.RedisValue;
@@ -214,9 +215,13 @@ final class NodeOptions {
     return new ServerAddress(host, port, user, secret, encryption, (int) timeout.toMillis());
   }
 
-  /** The exception for an unexpected reply. */
-  IOException unexpected(String answer) {
-    return new IOException(host + ":" + port + ": unexpected answer: " + answer);
+  /** The text of the only answer; any other kind of reply is an error. */
+  @CanIgnoreReturnValue
+  String textOf(List<RedisValue> answers) throws IOException {
+    if (answers.getFirst() instanceof RedisValue.Text text) {
+      return text.value();
+    }
+    throw new IOException(host + ":" + port + ": unexpected answer: " + answers.getFirst());
   }
 
   /** Takes the default of {@code --port} from the environment, as a node does. */

@@ -1,6 +1,5 @@
 package dev.rondo.server.tools.cli;
 
-import dev.rondo.server.redis.reply.RedisValue;
 import dev.rondo.server.redis.reply.ServerErrorException;
 import java.io.IOException;
 import java.util.List;
@@ -29,12 +28,7 @@ final class PingCommand implements Callable<Integer> {
 
   private String ping(NodeOptions.Address address) throws IOException, InterruptedException {
     try {
-      RedisValue answer =
-          node.ask(address.host(), address.port(), List.of(List.of("PING"))).getFirst();
-      if (answer instanceof RedisValue.Text text) {
-        return text.value();
-      }
-      throw node.unexpected(answer.toString());
+      return node.textOf(node.ask(address.host(), address.port(), List.of(List.of("PING"))));
     } catch (ServerErrorException e) {
       if (e.isClusterDown()) {
         return String.valueOf(e.getMessage());

@@ -1,6 +1,5 @@
 package dev.rondo.server.tools.cli;
 
-import dev.rondo.server.redis.reply.RedisValue;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -47,11 +46,7 @@ final class RingChangeOptions {
 
   /** Starts the change on a node, and returns the exit code. */
   Integer run(List<String> request, PrintWriter out) throws IOException, InterruptedException {
-    RedisValue answer = node.ask(List.of(request)).getFirst();
-    if (!(answer instanceof RedisValue.Text text)) {
-      throw node.unexpected(answer.toString());
-    }
-    out.println(text.value());
+    out.println(node.textOf(node.ask(List.of(request))));
     if (wait) {
       waitForEnd(out);
     }

@@ -1,6 +1,5 @@
 package dev.rondo.server.tools.cli;
 
-import dev.rondo.server.redis.reply.RedisValue;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -24,10 +23,7 @@ final class ServeAloneCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    RedisValue answer = node.ask(List.of(List.of("CLUSTER", "SERVE-ALONE"))).getFirst();
-    if (!(answer instanceof RedisValue.Text)) {
-      throw node.unexpected(answer.toString());
-    }
+    node.textOf(node.ask(List.of(List.of("CLUSTER", "SERVE-ALONE"))));
     spec.commandLine().getOut().println("this region does not wait for the others");
     return 0;
   }
