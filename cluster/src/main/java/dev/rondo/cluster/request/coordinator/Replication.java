@@ -45,7 +45,6 @@ import org.jspecify.annotations.Nullable;
 public final class Replication {
   // Shared with the write groups.
   final ClusterState state;
-  final Requests requests;
   final Timers timers;
   final ReplicaClient client;
   final Hints hints;
@@ -83,7 +82,6 @@ public final class Replication {
       Consumer<WeakRewrite> rewrite) {
     this.rewrite = rewrite;
     this.state = state;
-    this.requests = requests;
     this.timers = timers;
     this.iterations = iterations;
     this.client = client;

@@ -8,7 +8,6 @@ import dev.rondo.cluster.async.Completions;
 import dev.rondo.cluster.data.keyspace.BatchLocks;
 import dev.rondo.cluster.data.keyspace.DelegatingKeyspace;
 import dev.rondo.cluster.data.keyspace.Fence;
-import dev.rondo.cluster.data.keyspace.KeyLocks;
 import dev.rondo.cluster.data.keyspace.Keyspace;
 import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.cluster.data.keyspace.Update;
@@ -89,7 +88,7 @@ record BatchLockService(
     readLocked(
         holding,
         new Reads.Request(asked.key(), false, asked.lockOwner().level(), deadlines.of(0, 0))
-            .under(lockOf(holding)),
+            .under(Holdings.lockOf(holding)),
         Completions.<@Nullable Entry, LeaseholderReply>map(
             done,
             stored -> LeaseholderReply.of(Entry.versionOf(stored).lastChange() <= asked.since())));
@@ -105,10 +104,6 @@ record BatchLockService(
               requireLocked(holding, request.key());
               return stored;
             }));
-  }
-
-  private static KeyLocks.@Nullable KeyLock lockOf(@Nullable Holding holding) {
-    return holding == null ? null : holding.lock;
   }
 
   /** Throws if another client may have used a key since it was locked. */
@@ -140,7 +135,7 @@ record BatchLockService(
         Key key, boolean needsElements, Consistency consistency, Completion<@Nullable Entry> done) {
       var request =
           new Reads.Request(key, needsElements, consistency.read(), deadlines.of(0, 0))
-              .under(lockOf(holding));
+              .under(Holdings.lockOf(holding));
       readLocked(holding, request, reads.live(request, done));
     }
 
@@ -182,7 +177,7 @@ record BatchLockService(
           consistency.write(),
           WriteAdmission.Mode.LEASED,
           deadlines.of(0, 0),
-          lockOf(holding));
+          Holdings.lockOf(holding));
     }
 
     private Fence fenceOf(Key key) {

@@ -200,7 +200,10 @@ final class Holdings {
 
   /** The lock of an attempt; null if it has none. */
   KeyLocks.@Nullable KeyLock lockOf(LockOwner lockOwner) {
-    Holding holding = find(lockOwner);
+    return lockOf(find(lockOwner));
+  }
+
+  static KeyLocks.@Nullable KeyLock lockOf(@Nullable Holding holding) {
     return holding == null ? null : holding.lock;
   }
 

@@ -20,8 +20,6 @@ import java.util.List;
 
 /** The private keys with which a tool decrypts backups; the counterpart of {@link Recipients}. */
 public final class Identities {
-  public static final Identities NONE = new Identities(List.of());
-
   private final List<RecipientStanzaReader> readers;
 
   private Identities(List<RecipientStanzaReader> readers) {

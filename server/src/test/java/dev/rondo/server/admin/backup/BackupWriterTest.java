@@ -57,7 +57,8 @@ final class BackupWriterTest {
 
   private void verifyAll() throws IOException {
     for (BackupSet backup : backups()) {
-      try (OpenBackup open = OpenBackup.of(backup, Identities.NONE, directory, (_, _) -> {})) {
+      try (OpenBackup open =
+          OpenBackup.of(backup, Identities.read(List.of()), directory, (_, _) -> {})) {
         assertThat(open.settings()).contains(FakeSource.SETTINGS);
       }
     }

@@ -80,7 +80,7 @@ final class S3RepositoryTest {
   private void verifyTheOnlyBackup() throws IOException {
     List<BackupSet> all = BackupSet.all(List.of(repository));
     assertThat(all).singleElement().matches(BackupSet::isComplete);
-    OpenBackup.of(all.getFirst(), Identities.NONE, directory, (_, _) -> {}).close();
+    OpenBackup.of(all.getFirst(), Identities.read(List.of()), directory, (_, _) -> {}).close();
     assertThat(directory).isEmptyDirectory();
   }
 
