@@ -38,7 +38,7 @@ final class ArcRing {
         last++;
       }
       int length = last - first;
-      int pieces = (length + maxArcSlots - 1) / maxArcSlots;
+      int pieces = Math.ceilDiv(length, maxArcSlots);
       for (int i = 0; i < pieces; i++) {
         int start = first + i * length / pieces;
         int end = first + (i + 1) * length / pieces;

@@ -89,11 +89,13 @@ public final class FairShare {
     double scale =
         solve(
             trial ->
-                racks.stream().mapToDouble(r -> clamp(hold(nodes, r, trial), least, most)).sum(),
+                racks.stream()
+                    .mapToDouble(r -> Math.clamp(hold(nodes, r, trial), least, most))
+                    .sum(),
             wanted,
             1);
     for (List<Integer> rack : racks) {
-      double inRack = clamp(hold(nodes, rack, scale), least, most);
+      double inRack = Math.clamp(hold(nodes, rack, scale), least, most);
       double rackScale = solve(trial -> hold(nodes, rack, trial), inRack, 1);
       for (int i : rack) {
         shares[i] = Slots.COUNT * Math.min(1, rackScale * nodes.get(i).weight());
@@ -104,10 +106,6 @@ public final class FairShare {
   /** How often nodes hold each slot on average if they hold slots by weight, but no slot twice. */
   private static double hold(List<RingNode> nodes, List<Integer> rack, double scale) {
     return rack.stream().mapToDouble(i -> Math.min(1, scale * nodes.get(i).weight())).sum();
-  }
-
-  private static double clamp(double value, double least, double most) {
-    return Math.max(least, Math.min(most, value));
   }
 
   /** Finds where a rising function reaches a value, between 0 and a bound. */

@@ -50,7 +50,7 @@ public record RetainedFlush(
     int copies = Math.max(1, Math.min(replicas, ofNodes.size()));
     return byTime(ofNodes.stream().flatMap(List::stream)).stream()
         .filter(sum -> sum.keys > 0)
-        .map(sum -> sum.withSize((sum.keys + copies - 1) / copies, sum.bytes / copies))
+        .map(sum -> sum.withSize(Math.ceilDiv(sum.keys, copies), sum.bytes / copies))
         .toList();
   }
 

@@ -226,7 +226,7 @@ public final class AclCommands {
           "ERR ACL GENPASS argument must be the number of bits for the output password, a positive"
               + " number up to 4096");
     }
-    int digits = (int) (bits + BITS_PER_DIGIT - 1) / BITS_PER_DIGIT;
+    int digits = Math.ceilDiv((int) bits, BITS_PER_DIGIT);
     byte[] bytes = new byte[(digits + 1) / 2];
     random.nextBytes(bytes);
     String password = HexFormat.of().formatHex(bytes).substring(0, digits);

@@ -84,7 +84,7 @@ public final class LatencyDistribution {
 
   /** How many are shorter than 2^exponent nanoseconds. */
   long countBelowPower(int exponent) {
-    int end = Math.max(0, Math.min(BUCKETS, (exponent - MIN_EXPONENT) * BUCKETS_IN_POWER));
+    int end = Math.clamp((long) (exponent - MIN_EXPONENT) * BUCKETS_IN_POWER, 0, BUCKETS);
     long below = 0;
     for (int bucket = 0; bucket < end; bucket++) {
       below += counts[bucket];

@@ -155,8 +155,7 @@ final class RebalanceCommand implements Callable<Integer> {
         double busyness = ((double) own / weight(member)) / ((double) load / weight);
         double factor = Math.clamp(1 / busyness, 0.5, 2);
         long rounded = Math.round(weight(member) * factor);
-        wanted.put(
-            String.valueOf(member.get("id")), (int) Math.min(MAX_WEIGHT, Math.max(1, rounded)));
+        wanted.put(String.valueOf(member.get("id")), Math.clamp(rounded, 1, MAX_WEIGHT));
       }
     }
     return wanted;
