@@ -6,7 +6,6 @@ import dev.rondo.server.redis.lua.LuaData.Field;
 import dev.rondo.server.redis.lua.LuaData.Num;
 import dev.rondo.server.redis.lua.LuaData.Str;
 import dev.rondo.server.redis.lua.LuaData.Table;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,31 +34,26 @@ final class LuaStack {
   /** Stack slots per nesting level: the table, a key, a value, and temporaries. */
   private static final int SLOTS_A_LEVEL = 5;
 
-  /** Lua gives each function 20 free slots, of which the table and temporaries take three. */
-  private static final int LOOKUPS_ON_STACK = 16;
-
   private final LuaNatives natives;
   private final int registry;
   private final long thread;
-  private final StringChunk strings;
-  private final KnownStrings known;
+  private final LuaStrings strings;
   private final int arrayMetatable;
   private final CopyBudget budget;
   private int values;
   private long listBytes;
 
   /**
+   * @param registry the index of the registry, for which the binding would make a native call
    * @param arrayMetatable the reference of the metatable of cjson's arrays
    */
-  LuaStack(
-      Lua lua, StringChunk strings, KnownStrings known, int arrayMetatable, CopyBudget budget) {
+  LuaStack(Lua lua, LuaStrings strings, int registry, int arrayMetatable, CopyBudget budget) {
     this.arrayMetatable = arrayMetatable;
     this.budget = budget;
     this.natives = lua.getLuaNatives();
-    this.registry = known.registry();
+    this.registry = registry;
     this.thread = lua.getPointer();
     this.strings = strings;
-    this.known = known;
   }
 
   CopyBudget budget() {
@@ -104,22 +98,16 @@ final class LuaStack {
     if (command.length == 0) {
       throw LuaFailure.reply("ERR Please specify at least one argument for this redis lib call");
     }
-    known.pushTable(thread);
-    int table = command.length + 1;
-    for (int index = 1; index < table; index++) {
-      byte[] repeated = known.argument(thread, table, index);
-      command[index - 1] = repeated != null ? repeated : readArgument(table, index);
-      if (index % LOOKUPS_ON_STACK == 0) {
-        natives.lua_settop(thread, table);
-      }
+    for (int i = 0; i < command.length; i++) {
+      command[i] = readArgument(i + 1);
     }
     clear(); // the arguments may have left no room for the reply
     return command;
   }
 
-  private byte[] readArgument(int table, int index) {
+  private byte[] readArgument(int index) {
     return switch (natives.lua_type(thread, index)) {
-      case STRING -> known.remember(thread, table, index, bytes(index));
+      case STRING -> bytes(index);
       case NUMBER -> text(natives.lua_tonumber(thread, index));
       default ->
           throw LuaFailure.reply("ERR Lua redis lib command arguments must be strings or integers");
@@ -184,14 +172,7 @@ final class LuaStack {
 
   /** The bytes of a string. */
   byte[] bytes(int index) {
-    Object buffer = natives.luaJ_todirectbuffer(thread, index);
-    if (!(buffer instanceof ByteBuffer source)) {
-      return new byte[0];
-    }
-    budget.take(source.remaining());
-    byte[] bytes = new byte[source.remaining()];
-    source.get(bytes);
-    return bytes;
+    return strings.read(thread, index, budget);
   }
 
   void push(LuaData value) {
@@ -200,14 +181,12 @@ final class LuaStack {
   }
 
   /** Pushes a value without checking for room, which an empty stack always has. */
-  @SuppressWarnings("ReferenceEquality") // identity is meant
   void pushIntoRoom(LuaData value) {
     switch (value) {
       case Bool(boolean isTrue) -> natives.lua_pushboolean(thread, isTrue ? 1 : 0);
       case Num(double number) -> natives.lua_pushnumber(thread, number);
-      case Str(byte[] bytes) -> pushBytes(bytes);
+      case Str(byte[] bytes) -> strings.push(thread, bytes);
       case LuaData.Null _ -> natives.lua_pushlightuserdata(thread, 0);
-      case Table _ when value == LuaData.OK -> known.pushOk(thread);
       case Table table -> pushTable(table);
       case LuaData.Nil _, LuaData.TooDeep _, LuaData.Other _ -> natives.lua_pushnil(thread);
     }
@@ -239,31 +218,13 @@ final class LuaStack {
     return size <= 1 ? size : Integer.highestOneBit(size - 1) << 1;
   }
 
-  private void pushBytes(byte[] bytes) {
-    if (isPlain(bytes)) {
-      natives.luaJ_pushstring(thread, new String(bytes, StandardCharsets.ISO_8859_1));
-    } else {
-      strings.push(natives, thread, bytes);
-    }
-  }
-
-  /** Whether the bytes are ASCII without NUL, which the binding's strings pass unchanged. */
-  private static boolean isPlain(byte[] bytes) {
-    for (byte each : bytes) {
-      if (each <= 0) {
-        return false;
-      }
-    }
-    return true;
-  }
-
   /** A table with these strings at 1, 2, ... */
   void pushList(List<byte[]> texts) {
     room(SLOTS_A_LEVEL);
     natives.lua_createtable(thread, texts.size(), 0);
     for (int i = 0; i < texts.size(); i++) {
       listBytes += texts.get(i).length;
-      pushBytes(texts.get(i));
+      strings.push(thread, texts.get(i));
       natives.lua_rawseti(thread, -2, i + 1);
     }
   }

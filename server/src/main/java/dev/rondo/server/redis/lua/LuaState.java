@@ -51,8 +51,7 @@ public final class LuaState implements AutoCloseable {
   private final Lua lua;
   private final LuaNatives natives;
   private final long thread;
-  private final StringChunk strings;
-  private final KnownStrings known;
+  private final LuaStrings strings;
   private final CjsonLibrary cjson = new CjsonLibrary();
   private final ScriptRandom random;
   private final Map<String, Integer> compiled = new HashMap<>();
@@ -97,8 +96,7 @@ public final class LuaState implements AutoCloseable {
       lua.openLibrary(library);
     }
     natives.lua_settop(thread, 0);
-    strings = new StringChunk(lua);
-    known = new KnownStrings(lua);
+    strings = new LuaStrings();
     lua.createTable(0, 0);
     arrayMetatable = lua.ref();
     pushNatives(dialect.version());
@@ -123,7 +121,7 @@ public final class LuaState implements AutoCloseable {
     return new LuaStack(
         caller,
         strings,
-        known,
+        registry,
         arrayMetatable,
         isStrict ? budgetOfRun : new CopyBudget(this::checkCopies));
   }
