@@ -106,6 +106,10 @@ public final class Varint {
   /** The position after a number that is known to be well formed. */
   public static int skip(byte[] bytes, int position) {
     int last = position;
+    if (bytes[last] < 0 && last <= bytes.length - Long.BYTES) {
+      long ends = ~ByteCursor.wrap(bytes).getLong(last) & CONTINUE_BITS;
+      last += Long.numberOfLeadingZeros(ends) / Byte.SIZE;
+    }
     while (bytes[last] < 0) {
       last++;
     }

@@ -407,10 +407,12 @@ public final class TreeElements extends MapElements {
   @Override
   public Elements edit(ElementEdits edits, Dot dot) {
     SortedMap<byte[], SingleElement> changed = new TreeMap<>(ShortKeys::compare);
+    List<Edit> stored = new ArrayList<>(edits.size());
     for (Map.Entry<byte[], SingleElement> element : edited(edits, dot)) {
       changed.put(element.getKey(), element.getValue());
+      stored.add(StoredElement.edit(placeKey(element.getKey()), element.getValue()));
     }
-    return with(changed);
+    return withStored(stored, changesWith(changed));
   }
 
   @Override

@@ -193,7 +193,11 @@ public final class ElementRun {
 
   /** This run in a form that keeps little else in memory. */
   ElementRun trimmed() {
-    return length() >= bytes.length - bytes.length / 8 ? this : concat(List.of(this));
+    return isTrimmed() ? this : concat(List.of(this));
+  }
+
+  private boolean isTrimmed() {
+    return length() >= bytes.length - bytes.length / 8;
   }
 
   /** The elements of several runs, each of which begins after the one before. */
@@ -215,34 +219,44 @@ public final class ElementRun {
    * @param edits ascending by key, each key once
    */
   public ElementRun edit(List<Edit> edits) {
-    return edit(edits, indexesOf(edits));
+    Edit[] all = edits.toArray(Edit[]::new);
+    return edit(all, 0, indexesOf(all, 0, all.length));
   }
 
-  /** The {@link #indexOf} each edit's key. */
-  int[] indexesOf(List<Edit> edits) {
-    int[] found = new int[edits.size()];
+  /** The {@link #indexOf} the key of each edit from one index to another, which is not included. */
+  int[] indexesOf(Edit[] edits, int from, int to) {
+    int[] found = new int[to - from];
     for (int i = 0; i < found.length; i++) {
-      found[i] = indexOf(edits.get(i).key());
+      found[i] = indexOf(edits[from + i].key());
     }
     return found;
   }
 
-  /** As {@link #edit(List)}, with the result of {@link #indexesOf}. */
-  ElementRun edit(List<Edit> edits, int[] found) {
+  /**
+   * The elements after the edits from index {@code first} on, whose {@link #indexesOf} are known.
+   */
+  ElementRun edit(Edit[] edits, int first, int[] found) {
     int size = size();
     long length = length();
     for (int i = 0; i < found.length; i++) {
-      Edit edit = edits.get(i);
-
+      Edit edit = edits[first + i];
       size += (edit.value() == null ? 0 : 1) - (found[i] < 0 ? 0 : 1);
       length += edit.sizeBytes() - (found[i] < 0 ? 0 : bytesOf(found[i], found[i] + 1));
+    }
+    Edit.Value value = found.length == 1 && found[0] >= 0 ? edits[first].value() : null;
+    if (value != null && length == length() && isTrimmed()) {
+      // most new scores, counts and fields have the length of the old ones, so the offsets stay
+      byte[] copy = bytes.clone();
+      // the cursor ends with the value, because a varint may overwrite what follows it
+      value.encode(ByteCursor.wrap(copy, valueStart(found[0]), value.sizeBytes()));
+      return withBytes(copy);
     }
     Writer edited = new Writer(size, length);
     int from = 0;
     for (int i = 0; i < found.length; i++) {
       int to = found[i] < 0 ? -found[i] - 1 : found[i];
       edited.copy(this, from, to);
-      edited.add(edits.get(i));
+      edited.add(edits[first + i]);
       from = found[i] < 0 ? to : to + 1;
     }
     edited.copy(this, from, size());

@@ -6,7 +6,6 @@ import dev.rondo.storage.tree.Page.Inner;
 import dev.rondo.storage.tree.Page.Leaf;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -286,7 +285,11 @@ public final class PageTree {
    * @param edits ascending by key, each key once; without a value the element is removed
    */
   public PageTree edit(List<Edit> edits) {
-    return edits.isEmpty() ? this : changed(editor -> editor.edit(root, edits));
+    if (edits.isEmpty()) {
+      return this;
+    }
+    TreeEditor editor = new TreeEditor(source, measure);
+    return with(editor.edit(root, edits), editor);
   }
 
   /**
@@ -301,12 +304,11 @@ public final class PageTree {
     if (!run.isAscending() || indexOf(run.key(0)) != -size() - 1) {
       throw StoreException.corrupt("elements are out of order");
     }
-    return changed(editor -> editor.append(root, run));
+    TreeEditor editor = new TreeEditor(source, measure);
+    return with(editor.append(root, run), editor);
   }
 
-  private PageTree changed(Function<TreeEditor, PageRef> change) {
-    TreeEditor editor = new TreeEditor(source, measure);
-    PageRef newRoot = change.apply(editor);
+  private PageTree with(PageRef newRoot, TreeEditor editor) {
     return new PageTree(newRoot, source, measure, Math.max(0, heldBytes + editor.heldBytes()));
   }
 

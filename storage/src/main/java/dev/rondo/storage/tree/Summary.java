@@ -40,6 +40,9 @@ public record Summary(
 
   /** Of these elements and others. */
   public Summary plus(Summary other) {
+    if (count == 0) {
+      return other;
+    }
     return new Summary(
         Math.addExact(count, other.count),
         Math.addExact(dottedValues, other.dottedValues),
@@ -65,15 +68,18 @@ public record Summary(
     if (!keepsExtremes || gainsDigest) {
       return null;
     }
+    int kept = count - removed.count;
+    long keptDigest = hasDigest() ? digest - removed.digest : NO_DIGEST;
     return new Summary(
-            count - removed.count,
-            dottedValues - removed.dottedValues,
-            latestHybridTime,
-            firstEndMillis,
-            lastEndMillis,
-            bytes - removed.bytes,
-            hasDigest() ? digest - removed.digest : NO_DIGEST)
-        .plus(added);
+        Math.addExact(kept, added.count),
+        Math.addExact(dottedValues - removed.dottedValues, added.dottedValues),
+        Math.max(latestHybridTime, added.latestHybridTime),
+        Math.min(firstEndMillis, added.firstEndMillis),
+        Math.max(lastEndMillis, added.lastEndMillis),
+        bytes - removed.bytes + added.bytes,
+        (keptDigest != NO_DIGEST || kept == 0) && added.hasDigest()
+            ? keptDigest + added.digest
+            : NO_DIGEST);
   }
 
   boolean hasDigest() {

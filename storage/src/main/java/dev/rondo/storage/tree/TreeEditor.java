@@ -5,7 +5,6 @@ import dev.rondo.storage.tree.Page.Inner;
 import dev.rondo.storage.tree.Page.Leaf;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 
 /**
@@ -38,26 +37,27 @@ final class TreeEditor {
 
   /** The root of the edited tree. */
   PageRef edit(PageRef root, List<Edit> edits) {
-    return rootOf(root, edited(root, edits));
+    Edit[] all = edits.toArray(new Edit[edits.size()]);
+    return rootOf(root, edited(root, all, 0, all.length));
   }
 
   /** The root of the tree with more elements at its end. */
   PageRef append(PageRef root, ElementRun run) {
-    return rootOf(root, appended(root, run));
+    return rootOf(root, array(appended(root, run)));
   }
 
   /** The root above the pages that replace another. */
-  private PageRef rootOf(PageRef root, List<PageRef> pages) {
-    List<PageRef> top = pages;
+  private PageRef rootOf(PageRef root, PageRef[] pages) {
+    PageRef[] top = pages;
     boolean overLeaves = !(root.page(source) instanceof Inner);
-    while (top.size() > 1) {
-      top = innerPages(top, overLeaves);
+    while (top.length > 1) {
+      top = array(innerPages(Arrays.asList(top), overLeaves));
       overLeaves = false;
     }
-    if (top.isEmpty()) {
+    if (top.length == 0) {
       return leaf(ElementRun.EMPTY);
     }
-    PageRef newRoot = top.getFirst();
+    PageRef newRoot = top[0];
     while (newRoot.page(source) instanceof Inner inner && inner.children().length == 1) {
       drop(newRoot);
       newRoot = inner.children()[0];
@@ -84,22 +84,31 @@ final class TreeEditor {
     }
   }
 
-  /** The pages that replace a page: none, one, or several of the same height. */
-  private List<PageRef> edited(PageRef ref, List<Edit> edits) {
+  /**
+   * The pages that replace a page: none, one, or several of the same height. This path of every
+   * write uses arrays, because each call of a list would be a virtual one.
+   *
+   * @param to the index after the last edit of this page
+   */
+  private PageRef[] edited(PageRef ref, Edit[] edits, int from, int to) {
     Page page = ref.page(source);
     if (page instanceof Inner inner) {
-      return editedInner(ref, inner, edits);
+      return editedInner(ref, inner, edits, from, to);
     }
     ElementRun elements = ((Leaf) page).elements().prefetched();
     int found =
         isHuge(ref)
-            ? Collections.binarySearch(edits, Edit.of(elements.key(0), null), Edit.BY_KEY)
+            ? Arrays.binarySearch(edits, from, to, Edit.of(elements.key(0), null), Edit.BY_KEY)
             : 0;
     if (found < 0) {
-      return around(ref, edits, -found - 1);
+      return array(around(ref, Arrays.asList(edits).subList(from, to), -found - 1 - from));
     }
     drop(ref);
-    return editedLeaf(ref, elements, edits);
+    return editedLeaf(ref, elements, edits, from, to);
+  }
+
+  private static PageRef[] array(List<PageRef> pages) {
+    return pages.toArray(PageRef[]::new);
   }
 
   /** Whether a leaf is one element that is too large to copy it whenever its neighbours change. */
@@ -130,16 +139,19 @@ final class TreeEditor {
     return joined(pages, true);
   }
 
-  private List<PageRef> editedLeaf(PageRef ref, ElementRun before, List<Edit> edits) {
-    if (edits.size() > SMALL_ENTRIES || isLarge(edits)) {
-      return editedLeaves(before, edits);
+  private PageRef[] editedLeaf(PageRef ref, ElementRun before, Edit[] edits, int from, int to) {
+    if (to - from > 1) {
+      List<Edit> several = Arrays.asList(edits).subList(from, to);
+      if (several.size() > SMALL_ENTRIES || isLarge(several)) {
+        return array(editedLeaves(before, several));
+      }
     }
-    int[] found = before.indexesOf(edits);
-    ElementRun after = before.edit(edits, found);
+    int[] found = before.indexesOf(edits, from, to);
+    ElementRun after = before.edit(edits, from, found);
     if (after.size() > MAX_ENTRIES || after.sizeBytes() > MAX_BYTES) {
-      return split(after, -found[0] - 1);
+      return array(split(after, -found[0] - 1));
     } else if (after.size() == 0) {
-      return List.of();
+      return new PageRef[0];
     }
     // only the edited elements are measured
     Summary removed = Summary.NONE;
@@ -148,11 +160,19 @@ final class TreeEditor {
       int old = found[i] < 0 ? -found[i] - 1 : found[i];
       int next = old + added.count() - removed.count();
       removed = found[i] < 0 ? removed : removed.plus(measure.of(before, old, old + 1));
-      added = edits.get(i).value() == null ? added : added.plus(measure.of(after, next, next + 1));
+      added =
+          edits[from + i].value() == null ? added : added.plus(measure.of(after, next, next + 1));
     }
     Summary changed = ref.summary().replacing(removed, added);
+    if (changed == null) {
+      // the elements of one command have one time, so a neighbour often has the same extremes
+      Summary last = measure.of(after, after.size() - 1, after.size());
+      changed = ref.summary().replacing(removed.plus(last), added.plus(last));
+    }
     byte[] firstKey = after.compare(0, ref.firstKey()) == 0 ? ref.firstKey() : after.key(0);
-    return changed == null ? leaves(after) : List.of(held(firstKey, changed, new Leaf(after)));
+    return changed == null
+        ? array(leaves(after))
+        : new PageRef[] {held(firstKey, changed, new Leaf(after))};
   }
 
   /**
@@ -197,56 +217,64 @@ final class TreeEditor {
     return bytes > MAX_EDIT_BYTES;
   }
 
-  private List<PageRef> editedInner(PageRef ref, Inner inner, List<Edit> edits) {
+  @SuppressWarnings("ReferenceEquality") // identity is meant
+  private PageRef[] editedInner(PageRef ref, Inner inner, Edit[] edits, int first, int end) {
     PageRef[] before = inner.children();
     PageRef[] after = before;
     // as long as one page replaces one, the other children need not be looked at
     Summary summary = ref.summary();
-    for (int from = 0; from < edits.size(); ) {
-      int child = inner.childOf(edits.get(from).key());
-      int to = child + 1 < before.length ? endOf(edits, from + 1, before[child + 1]) : edits.size();
+    boolean keepsPrefixes = true;
+    for (int from = first; from < end; ) {
+      int child = inner.childOf(edits[from].key());
+      int to = child + 1 < before.length ? endOf(edits, from + 1, end, before[child + 1]) : end;
       PageRef old = before[child];
-      List<PageRef> pages =
-          edited(old, to - from == edits.size() ? edits : edits.subList(from, to));
-      summary =
-          summary != null && canStandIn(pages, old)
-              ? summary.replacing(old.summary(), pages.getFirst().summary())
-              : null;
+      PageRef[] pages = edited(old, edits, from, to);
+      if (summary != null && canStandIn(pages, old)) {
+        summary = summary.replacing(old.summary(), pages[0].summary());
+        keepsPrefixes &= child == 0 || pages[0].firstKey() == old.firstKey();
+      } else {
+        summary = null;
+      }
       after = replaced(after, child + after.length - before.length, pages);
       from = to;
     }
     if (summary != null) {
       heldBytes += ref.held() == null ? inner.weightBytes() : 0;
-      return List.of(new PageRef(after[0].firstKey(), summary, inner.with(after)));
+      Inner page =
+          keepsPrefixes
+              ? new Inner(after, inner.overLeaves(), inner.prefixes())
+              : inner.with(after);
+      byte[] firstKey = after[0] == before[0] ? ref.firstKey() : after[0].firstKey();
+      return new PageRef[] {new PageRef(firstKey, summary, page)};
     }
     drop(ref);
-    return innerPages(joined(Arrays.asList(after), inner.overLeaves()), inner.overLeaves());
+    return array(innerPages(joined(Arrays.asList(after), inner.overLeaves()), inner.overLeaves()));
   }
 
   /** Whether some pages replace another without changing the size of its parent. */
-  private static boolean canStandIn(List<PageRef> pages, PageRef old) {
-    return pages.size() == 1
-        && !isSmall(pages.getFirst())
-        && pages.getFirst().firstKey().length == old.firstKey().length;
+  private static boolean canStandIn(PageRef[] pages, PageRef old) {
+    return pages.length == 1
+        && !isSmall(pages[0])
+        && pages[0].firstKey().length == old.firstKey().length;
   }
 
-  /** A copy with other pages in place of one. A list would read each child to check its class. */
-  private static PageRef[] replaced(PageRef[] children, int index, List<PageRef> pages) {
-    PageRef[] copy = Arrays.copyOf(children, children.length - 1 + pages.size());
-    for (int i = 0; i < pages.size(); i++) {
-      copy[index + i] = pages.get(i);
+  /** A copy with other pages in place of one. */
+  private static PageRef[] replaced(PageRef[] children, int index, PageRef[] pages) {
+    if (pages.length == 1) {
+      PageRef[] copy = children.clone();
+      copy[index] = pages[0];
+      return copy;
     }
-    if (pages.size() != 1) {
-      System.arraycopy(
-          children, index + 1, copy, index + pages.size(), children.length - index - 1);
-    }
+    PageRef[] copy = Arrays.copyOf(children, children.length - 1 + pages.length);
+    System.arraycopy(pages, 0, copy, index, pages.length);
+    System.arraycopy(children, index + 1, copy, index + pages.length, children.length - index - 1);
     return copy;
   }
 
-  /** The end of the run of edits, from a given one on, whose keys precede a page. */
-  private static int endOf(List<Edit> edits, int from, PageRef next) {
+  /** The end of the run of edits, between two indexes, whose keys precede a page. */
+  private static int endOf(Edit[] edits, int from, int to, PageRef next) {
     int end = from;
-    while (end < edits.size() && ShortKeys.compare(edits.get(end).key(), next.firstKey()) < 0) {
+    while (end < to && ShortKeys.compare(edits[end].key(), next.firstKey()) < 0) {
       end++;
     }
     return end;
