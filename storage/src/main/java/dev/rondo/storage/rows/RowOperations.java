@@ -360,14 +360,13 @@ public final class RowOperations {
       return null;
     }
     try {
-
-      Named base = new Named(named.size());
-
       TreePages.Allowance allowance = pages.allowCached(MAX_PAGES_AT_ONCE);
+      boolean isRestartable = work.isRestartable();
+      Named base = isRestartable ? new Lazy(named.size(), allowance) : new Named(named.size());
       for (Key key : named) {
         Key physical = databases.physical(key);
-        StoredRow row = lookup.inMemory(physical, true, false);
-        if (row == null || base.isFull() || (TreePages.needsPages(row) && !work.isRestartable())) {
+        StoredRow row = lookup.inMemory(physical, !isRestartable, false);
+        if (row == null || base.isFull() || (TreePages.needsPages(row) && !isRestartable)) {
           return null;
         }
         base.put(physical, allowance.limit(physical, row));
@@ -561,7 +560,7 @@ public final class RowOperations {
   }
 
   /** The view of a transaction that named its keys. */
-  private final class Named extends Anywhere {
+  private class Named extends Anywhere {
     private final Map<Key, StoredRow> rows;
 
     private long bodyBytes;
@@ -589,7 +588,35 @@ public final class RowOperations {
       }
       return row.isUnreadable() || row.serves(needsElements || row.body() == null)
           ? row
-          : super.row(physical, true);
+          : withContents(physical);
+    }
+
+    StoredRow withContents(Key physical) {
+      return super.row(physical, true);
+    }
+  }
+
+  /**
+   * The view of restartable work on an event loop. It decodes a body only when the work needs it,
+   * so that replacing a session neither decompresses the old one nor waits for the disk.
+   */
+  private final class Lazy extends Named {
+    private final TreePages.Allowance allowance;
+
+    Lazy(int keys, TreePages.Allowance allowance) {
+      super(keys);
+      this.allowance = allowance;
+    }
+
+    @Override
+    StoredRow withContents(Key physical) {
+      StoredRow found = isFull() ? null : lookup.inMemory(physical, true, false);
+      if (found == null) {
+        throw new PageMiss();
+      }
+      StoredRow row = allowance.limit(physical, found);
+      put(physical, row);
+      return row;
     }
   }
 }

@@ -17,9 +17,8 @@ public interface StoreTransaction<T extends @Nullable Object> {
   T run(Rows rows);
 
   /**
-   * Whether a run may be abandoned with an error wherever it reads a large collection, and
-   * repeated. It is then first tried on the caller's thread. Such work must not {@linkplain
-   * Rows#hold hold} a row.
+   * Whether a run may be abandoned with an error wherever it reads a row, and repeated. It is then
+   * first tried on the caller's thread. Such work must not {@linkplain Rows#hold hold} a row.
    */
   default boolean isRestartable() {
     return false;

@@ -73,7 +73,7 @@ public final class Merges {
           return true;
         };
     List<Key> keys = flushed.isEmpty() ? Lists.map(incoming, IncomingRow::key) : null;
-    new RowTransaction<>(replica, keys, work, 0, done).start();
+    new RowTransaction<>(replica, keys, work, 0, done).restartable(true).start();
   }
 
   /**
@@ -129,20 +129,27 @@ public final class Merges {
     Entry entry = row.entry();
     EntryDelta delta = row.delta();
     if (entry != null) {
-      EntryMerge merge =
-          new EntryMerge(
-              entry,
-              store,
-              key,
-              EntryMerge.UNKNOWN,
-              earlyCreations(),
-              contested,
-              true,
-              Merges::refuseIfTooLarge);
-      attempt.write(key, RowWrite.ofMerge(merge, nowMillis, attempt.isObserved()));
+      if (merge(key, entry, false, attempt, nowMillis) == EntryMerge.Result.NEEDS_ELEMENTS) {
+        var _ = merge(key, entry, true, attempt, nowMillis);
+      }
     } else if (delta != null) {
       attempt.write(key, deltaMerge(key, delta));
     }
+  }
+
+  private EntryMerge.Result merge(
+      Key key, Entry entry, boolean needsElements, RowTransaction.Attempt attempt, long nowMillis) {
+    EntryMerge merge =
+        new EntryMerge(
+            entry,
+            store,
+            key,
+            EntryMerge.UNKNOWN,
+            earlyCreations(),
+            contested,
+            needsElements,
+            Merges::refuseIfTooLarge);
+    return attempt.write(key, RowWrite.ofMerge(merge, nowMillis, attempt.isObserved()));
   }
 
   /**
