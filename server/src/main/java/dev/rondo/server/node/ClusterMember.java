@@ -374,7 +374,7 @@ final class ClusterMember implements OtherNodes {
 
   @Override
   public PutListener withRemoteClients(PutListener local) {
-    return PutListener.both(local, PutListener.both(awaited, remoteTracking));
+    return PutListener.all(local, awaited, remoteTracking);
   }
 
   @Override

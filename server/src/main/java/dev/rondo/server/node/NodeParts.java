@@ -129,9 +129,7 @@ record NodeParts(
     KeyspaceNotifications notifications = others.notifications();
 
     PutListener local =
-        PutListener.both(
-            PutListener.both(bigKeys, clients.watched()),
-            PutListener.both(clients.blocked(), clients.tracked()));
+        PutListener.all(bigKeys, clients.watched(), clients.blocked(), clients.tracked());
     base.replica().listener(others.withRemoteClients(local));
     base.replica().events(new CountedEvents(notifications, metrics.server()));
     ExpiredFields fields =

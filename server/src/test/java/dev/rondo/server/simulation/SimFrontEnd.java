@@ -115,7 +115,7 @@ final class SimFrontEnd implements ForwardHandler {
     BlockedClients blocked = new BlockedClients(scheduler, nanoClock, RECHECK_MILLIS);
     blocked.whenAwaited(new RemoteKeys(peers, blocked::isAwaited, blocked::wake)::awaited);
     AwaitedKeys awaited = new AwaitedKeys(scheduler, replica);
-    replica.listener(PutListener.both(blocked, awaited));
+    replica.listener(PutListener.all(blocked, awaited));
     ClientPause pause = new ClientPause(clock);
     ConsistencyPolicy policy = ConsistencyPolicy.of(Consistency.QUORUM);
     this.routing = new ClusterRouting(peers, replica, () -> false, node.keyspace()::awaitEffects);

@@ -13,55 +13,9 @@ public interface PutListener {
   /** A listener that ignores everything. */
   PutListener NONE = () -> false;
 
-  /** Notifies two listeners. */
-  static PutListener both(PutListener one, PutListener other) {
-    return new PutListener() {
-      @Override
-      public boolean isListening() {
-        return one.isListening() || other.isListening();
-      }
-
-      @Override
-      public boolean wants(@Nullable Entry written) {
-        return one.wants(written) || other.wants(written);
-      }
-
-      @Override
-      public void put(Key key, Entry entry) {
-        one.put(key, entry);
-        other.put(key, entry);
-      }
-
-      @Override
-      public void removed(Key key) {
-        one.removed(key);
-        other.removed(key);
-      }
-
-      @Override
-      public void flushed() {
-        one.flushed();
-        other.flushed();
-      }
-
-      @Override
-      public void swapped() {
-        one.swapped();
-        other.swapped();
-      }
-
-      @Override
-      public void changed(Key key, long origin) {
-        one.changed(key, origin);
-        other.changed(key, origin);
-      }
-
-      @Override
-      public void changed(Key key, long origin, @Nullable Entry entry) {
-        one.changed(key, origin, entry);
-        other.changed(key, origin, entry);
-      }
-    };
+  /** Notifies several listeners, in this order. */
+  static PutListener all(PutListener... listeners) {
+    return new PutListeners(listeners.clone());
   }
 
   /**
@@ -74,7 +28,7 @@ public interface PutListener {
    * Whether one particular change is wanted; by default {@link #isListening}. The entry is null if
    * the change leaves no row.
    */
-  default boolean wants(@Nullable Entry written) {
+  default boolean wants(Key key, @Nullable Entry written) {
     return isListening();
   }
 

@@ -183,7 +183,9 @@ final class RowTransaction<T extends @Nullable Object>
       }
       replica.stores(key, write);
       expiredFields += write.expiredFields();
-      if (notifies && write.isVisible()) {
+      if (notifies
+          && write.isVisible()
+          && (replica.listener().wants(key, write.written()) || written.containsKey(key))) {
         written.put(key, Optional.ofNullable(write.written()));
       }
       if (events != null) {

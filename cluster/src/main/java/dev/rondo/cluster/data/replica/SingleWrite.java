@@ -138,7 +138,7 @@ class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Completion
     }
     notifies =
         write.changes()
-            && replica.listener().wants(write.written())
+            && replica.listener().wants(key, write.written())
             && write.isVisible()
             && !key.isHidden();
     return notifies && stored != null && stored.isBorrowed() ? apply(stored.owned()) : outcome;

@@ -53,8 +53,9 @@ public final class BigKeys implements PutListener {
   }
 
   @Override
-  public boolean wants(@Nullable Entry written) {
-    return !found.isEmpty() || (written != null && written.elements().weightBytes() >= minBytes);
+  public boolean wants(Key key, @Nullable Entry written) {
+    return (written != null && written.elements().weightBytes() >= minBytes)
+        || found.containsKey(key);
   }
 
   @Override
