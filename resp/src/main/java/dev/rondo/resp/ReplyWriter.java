@@ -6,6 +6,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 
 /**
  * Writes replies into a {@link ReplyBuffer}, in the protocol version of the connection.
@@ -39,15 +42,18 @@ public final class ReplyWriter {
   /** The line of such a number has at most eight bytes, which are written at once. */
   private static final int MAX_SHORT_NUMBER = 99_999;
 
-  /** The longest payload that is assembled with its header; its length has two digits. */
-  private static final int MAX_ASSEMBLED_BYTES = 57;
+  /** The longest payload that is copied word by word, which starts sooner than a bulk copy. */
+  private static final int MAX_SHORT_BYTES = 48;
+
+  private static final VarHandle WORD =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
   private static final int VERBATIM_FORMAT_BYTES = 3;
 
   private final ReplyBuffer out;
 
-  /** Short items are assembled here, because each write to the buffer checks its bounds. */
-  private final byte[] item = new byte["$00\r\n".length() + MAX_ASSEMBLED_BYTES + LINE_END_BYTES];
+  /** Long numbers are assembled here, at the end. */
+  private final byte[] digits = new byte[MAX_HEADER_BYTES];
 
   private RespVersion version;
 
@@ -122,10 +128,8 @@ public final class ReplyWriter {
 
   /** A bulk string of {@code length} bytes of {@code payload}, starting at {@code offset}. */
   public void bulk(byte[] payload, int offset, int length) {
-    if (length <= MAX_ASSEMBLED_BYTES) {
-      int start = prependLineEnd(item.length) - length;
-      System.arraycopy(payload, offset, item, start, length);
-      writeItem(prependLine('$', length, start));
+    if (length <= MAX_SHORT_BYTES) {
+      shortBulk(payload, offset, length);
       return;
     }
     if (length < ReplyBuffer.LARGE_BYTES) {
@@ -133,6 +137,23 @@ public final class ReplyWriter {
     }
     number('$', length);
     payload(payload, offset, length);
+  }
+
+  private void shortBulk(byte[] payload, int offset, int length) {
+    ByteBuf room = roomFor(Long.BYTES + length + Long.BYTES);
+    int at = setLine(room, '$', length);
+    int end = offset + length;
+    int from = offset;
+    for (; from <= end - Long.BYTES; from += Long.BYTES, at += Long.BYTES) {
+      room.setLong(at, (long) WORD.get(payload, from));
+    }
+    long rest = 0;
+    for (int i = end - 1; i >= from; i--) {
+      rest = prepend(payload[i], rest);
+    }
+    room.setLong(at, rest);
+    at += end - from;
+    room.setShort(at, LINE_END).writerIndex(at + LINE_END_BYTES);
   }
 
   /** A bulk string, encoded in UTF-8. */
@@ -228,9 +249,8 @@ public final class ReplyWriter {
     } else if (version == RespVersion.RESP3) {
       number(',', (long) value);
     } else {
-      int end = prependLineEnd(item.length);
-      int start = prependNumber((long) value, end);
-      writeItem(prependLine('$', end - start, start));
+      int start = assemble((long) value);
+      shortBulk(digits, start, digits.length - start);
     }
   }
 
@@ -314,53 +334,49 @@ public final class ReplyWriter {
 
   /** Writes {@code type}, the number in decimal and a line end. */
   private void number(char type, long value) {
-    if (value < 0 || value > MAX_SHORT_NUMBER) {
-      writeItem(prependLine(type, value, item.length));
-      return;
+    ByteBuf room = roomFor(MAX_HEADER_BYTES);
+    if (value >= 0 && value <= MAX_SHORT_NUMBER) {
+      room.writerIndex(setLine(room, type, (int) value));
+    } else {
+      int start = assemble(value);
+      digits[--start] = (byte) type;
+      room.writeBytes(digits, start, digits.length - start).writeShort(LINE_END);
     }
-    ByteBuf room = out.room(MAX_HEADER_BYTES).ensureWritable(MAX_HEADER_BYTES);
+  }
+
+  /** The buffer's growing segment, in which {@code bytes} after the writer index may be set. */
+  private ByteBuf roomFor(int bytes) {
+    return out.room(bytes).ensureWritable(bytes);
+  }
+
+  /** Sets the line of a short number at the writer index, and returns where the line ends. */
+  private static int setLine(ByteBuf room, char type, int value) {
     long line = (long) LINE_END << (Long.SIZE - Short.SIZE);
     int length = 1 + LINE_END_BYTES;
-    int rest = (int) value;
+    int rest = value;
     do {
       line = prepend('0' + rest % 10, line);
       length++;
       rest /= 10;
     } while (rest != 0);
     int at = room.writerIndex();
-    room.setLong(at, prepend(type, line)).writerIndex(at + length);
+    room.setLong(at, prepend(type, line));
+    return at + length;
   }
 
-  // An item is assembled backwards: each method takes its present start, and returns the new one.
-
-  private int prependLine(char type, long value, int end) {
-    int start = prependNumber(value, prependLineEnd(end));
-    item[--start] = (byte) type;
-    return start;
-  }
-
-  private int prependLineEnd(int end) {
-    item[end - 2] = '\r';
-    item[end - 1] = '\n';
-    return end - LINE_END_BYTES;
-  }
-
-  private int prependNumber(long value, int end) {
-    int start = end;
+  /** Puts a number at the end of {@link #digits}, and returns where it begins. */
+  private int assemble(long value) {
+    int start = digits.length;
     // Negative, because that range is larger by one.
     long rest = value < 0 ? value : -value;
     do {
-      item[--start] = (byte) ('0' - rest % 10);
+      digits[--start] = (byte) ('0' - rest % 10);
       rest /= 10;
     } while (rest != 0);
     if (value < 0) {
-      item[--start] = '-';
+      digits[--start] = '-';
     }
     return start;
-  }
-
-  private void writeItem(int start) {
-    out.room(item.length - start).writeBytes(item, start, item.length - start);
   }
 
   private static long prepend(int character, long line) {

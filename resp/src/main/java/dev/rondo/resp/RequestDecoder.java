@@ -48,7 +48,7 @@ public final class RequestDecoder implements AutoCloseable {
   static final int UNRESERVED_BYTES = 8 << 10;
 
   /** The array header plus its reference in the argument list, on a 64-bit JVM. */
-  private static final int ARGUMENT_OVERHEAD_BYTES = 24;
+  static final int ARGUMENT_OVERHEAD_BYTES = 24;
 
   private static final int INITIAL_ARGUMENTS = 16;
   private static final int LINE_END_BYTES = 2;
@@ -159,10 +159,8 @@ public final class RequestDecoder implements AutoCloseable {
     RequestLimits current = limits.get();
     long maxBytes =
         Math.min(UNRESERVED_BYTES - 1, Math.min(current.maxBulkBytes(), current.maxRequestBytes()));
-    return WholeRequests.read(
-        in,
-        Math.min(MAX_UNAUTHENTICATED_ARGUMENTS, current.maxArguments()),
-        maxBytes - MAX_UNAUTHENTICATED_ARGUMENTS * ARGUMENT_OVERHEAD_BYTES);
+    int maxArguments = authenticated ? Integer.MAX_VALUE : MAX_UNAUTHENTICATED_ARGUMENTS;
+    return WholeRequests.read(in, Math.min(maxArguments, current.maxArguments()), maxBytes);
   }
 
   /** Takes a step; false when it needs more input, or the sink paused. */

@@ -19,18 +19,18 @@ final class WholeRequests {
   /**
    * Consumes the request at the start of a buffer; otherwise consumes nothing and returns null.
    *
-   * @param maxBytes for all arguments together
+   * @param maxBytes the memory of all arguments together, as the {@link RequestDecoder} counts it
    */
   static byte @Nullable [][] read(ByteBuf in, int maxArguments, long maxBytes) {
     int at = in.readerIndex();
     int end = in.writerIndex();
     int header = header(in, at, end, '*');
-    if (header == NO_HEADER || number(header) > maxArguments) {
+    long bytes = (long) number(header) * RequestDecoder.ARGUMENT_OVERHEAD_BYTES;
+    if (header == NO_HEADER || number(header) > maxArguments || bytes > maxBytes) {
       return null;
     }
     byte[][] arguments = new byte[number(header)][];
     at += lineBytes(header);
-    long bytes = 0;
     for (int i = 0; i < arguments.length; i++) {
       header = header(in, at, end, '$');
       int length = number(header);

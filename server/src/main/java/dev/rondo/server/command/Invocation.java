@@ -468,7 +468,9 @@ public final class Invocation {
   /** Works on several keys at once, as one step of the command. */
   public <T extends @Nullable Object> void transact(
       List<Key> keys, Transaction<T> work, Completion<T> done) {
-    keys.forEach(this::noteUse);
+    if (context.checks().dataLimit().countsUses()) {
+      keys.forEach(this::noteUse);
+    }
     keyspace.transact(keys, consistency, by(work), done);
   }
 

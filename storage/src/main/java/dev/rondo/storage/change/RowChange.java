@@ -120,8 +120,9 @@ public final class RowChange implements BatchOperation {
     if (same != null && same.isLogged()) {
       return ofRow(physical, before, entry, same);
     }
-    EntryDelta delta = EntryDelta.between(before.entry(), entry);
     Entry kept = kept(before.entry().elements(), entry, trees);
+    // only a row that has a body needs its delta at once
+    EntryDelta delta = old == null ? null : EntryDelta.between(before.entry(), entry);
     RowChange change = delta == null ? null : keepingBody(physical, before, kept, delta);
     if (change != null) {
       return change;
@@ -133,6 +134,7 @@ public final class RowChange implements BatchOperation {
     if (body == null && !(kept.elements() instanceof TreeElements)) {
       return ofRow(physical, before, kept, null);
     }
+    delta = old == null ? EntryDelta.between(before.entry(), entry) : delta;
     StoredRow after = indexed(before, kept, body);
     StringSplice splice = delta == null ? StringSplice.between(before.entry(), entry) : null;
     if (splice != null) {

@@ -59,8 +59,11 @@ final class GeoSearch {
   private void add(GeoCell cell, SortedSet places, long limit, List<Match> found) {
     int rank = places.firstRankFrom(Geohash.lowestScore(cell));
     double end = Geohash.scoreAbove(cell);
-    for (; rank < places.size() && places.score(rank) < end; rank++) {
+    for (; rank < places.size(); rank++) {
       double score = places.score(rank);
+      if (score >= end) {
+        return;
+      }
       GeoPoint point = Geohash.point(score);
       OptionalDouble distance = shape.distance(center, point);
       if (distance.isPresent()) {

@@ -20,6 +20,10 @@ sealed interface GeoShape {
   record Circle(double radius) implements GeoShape {
     @Override
     public OptionalDouble distance(GeoPoint center, GeoPoint point) {
+      // far cheaper than the distance; a metre is more than the rounding errors of both
+      if (center.metersInLatitude(point) > radius + 1) {
+        return OptionalDouble.empty();
+      }
       double meters = center.metersTo(point);
       return meters > radius ? OptionalDouble.empty() : OptionalDouble.of(meters);
     }

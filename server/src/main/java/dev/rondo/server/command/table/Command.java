@@ -4,7 +4,6 @@ import dev.rondo.server.session.Timeline;
 import dev.rondo.storage.Stage;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Store;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -165,7 +164,9 @@ public final class Command {
   private List<Key> findKeys(int database) {
     List<Integer> positions = spec.keyPositions(arguments);
     Key[] named = new Key[positions.size()];
-    Arrays.setAll(named, i -> new Key(database, arguments[positions.get(i)]));
+    for (int i = 0; i < named.length; i++) {
+      named[i] = new Key(database, arguments[positions.get(i)]);
+    }
     return List.of(named);
   }
 

@@ -68,6 +68,10 @@ public final class CommandSpec {
   private boolean hasGroupCategory = true;
   private final Set<String> extraCategories = new TreeSet<>();
   private List<KeySpec> keys = List.of();
+
+  /** The specifications of keys, without those of shard channels. */
+  private List<KeySpec> realKeys = List.of();
+
   private boolean hasKeys;
   private @Nullable List<KeyUse> sameInEachCall;
   private List<Integer> samePositions = List.of();
@@ -138,6 +142,7 @@ public final class CommandSpec {
 
   public CommandSpec keys(KeySpec... specs) {
     keys = List.of(specs);
+    realKeys = keys.stream().filter(spec -> !spec.is("not_key")).toList();
     hasKeys |= specs.length > 0;
     sameInEachCall = sameInEachCall(keys, Math.abs(arity));
     if (sameInEachCall != null) {
@@ -436,12 +441,11 @@ public final class CommandSpec {
     if (sameInEachCall != null) {
       return samePositions;
     }
-    List<Integer> positions = new ArrayList<>();
-    for (KeySpec spec : keys) {
-      if (!spec.is("not_key")) {
-        positions.addAll(spec.positions(args));
-      }
+    if (realKeys.size() == 1) {
+      return realKeys.getFirst().positions(args);
     }
+    List<Integer> positions = new ArrayList<>();
+    realKeys.forEach(spec -> positions.addAll(spec.positions(args)));
     return Collections.unmodifiableList(positions);
   }
 

@@ -1,8 +1,8 @@
 package dev.rondo.server.command.table;
 
 import dev.rondo.server.command.Bytes;
+import dev.rondo.server.command.replies.LazyList;
 import dev.rondo.server.redis.syntax.Numbers;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -191,11 +191,7 @@ public record KeySpec(List<String> flags, Begin begin, Find find, @Nullable Stri
   }
 
   private static List<Integer> between(int first, int last, int step) {
-    Integer[] positions = new Integer[last < first ? 0 : (last - first) / step + 1];
-    for (int i = 0; i < positions.length; i++) {
-      positions[i] = first + i * step;
-    }
-    return Arrays.asList(positions);
+    return new LazyList<>(last < first ? 0 : (last - first) / step + 1, i -> first + i * step);
   }
 
   /** Parses a key count; 0 if it is invalid. */
