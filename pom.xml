@@ -399,6 +399,8 @@
           <version>${maven-jar-plugin.version}</version>
           <configuration>
             <forceCreation>true</forceCreation>
+            <!-- Maven resolves test jars even with -Dmaven.test.skip, so they must exist, if empty -->
+            <skip>false</skip>
             <archive>
               <addMavenDescriptor>false</addMavenDescriptor>
             </archive>

@@ -10,230 +10,71 @@
     <version>0.4.0</version>
   </parent>
 
-  <artifactId>rondo-server</artifactId>
+  <artifactId>rondo-server-parent</artifactId>
+  <packaging>pom</packaging>
   <name>Rondo :: server</name>
-  <description>The front end: commands, sessions, configuration, metrics, command line, wiring.</description>
+  <description>Redis's commands on top of the cluster, and the program that runs them.</description>
+
+  <!-- In reading order: each uses only those before it. "-pl server" selects none of them. -->
+  <modules>
+    <module>formats</module>
+    <module>core</module>
+    <module>commands</module>
+    <module>frontend</module>
+    <module>admin</module>
+    <module>tools</module>
+    <module>node</module>
+    <!-- not shipped -->
+    <module>simulation</module>
+    <module>benchmarks</module>
+  </modules>
 
   <properties>
-    <!-- the same place for every profile -->
-    <rondo.lib.directory>${project.basedir}/target/rondo/lib</rondo.lib.directory>
-    <rondo.simulations>**/simulation/*Test</rondo.simulations>
     <!-- whole nodes often wait, and a second process would compile the same code again -->
     <rondo.test.jvm>${rondo.short.jvm} ${rondo.side.by.side}</rondo.test.jvm>
   </properties>
 
-  <dependencies>
-    <dependency>
-      <groupId>com.moilioncircle</groupId>
-      <artifactId>redis-replicator</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.rondo</groupId>
-      <artifactId>rondo-cluster</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.rondo</groupId>
-      <artifactId>rondo-resp</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.rondo</groupId>
-      <artifactId>rondo-storage</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.google.code.gson</groupId>
-      <artifactId>gson</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.exceptionfactory.jagged</groupId>
-      <artifactId>jagged-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.exceptionfactory.jagged</groupId>
-      <artifactId>jagged-framework</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.exceptionfactory.jagged</groupId>
-      <artifactId>jagged-x25519</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.dynatrace.hash4j</groupId>
-      <artifactId>hash4j</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-registry-prometheus</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-buffer</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-base</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-redis</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-common</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-handler</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-tcnative-boringssl-static</artifactId>
-      <classifier>linux-aarch_64</classifier>
-      <scope>runtime</scope>
-      <exclusions>
-        <!-- the libraries for other systems -->
-        <exclusion>
-          <groupId>io.netty</groupId>
-          <artifactId>netty-tcnative-boringssl-static</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-tcnative-boringssl-static</artifactId>
-      <classifier>linux-x86_64</classifier>
-      <scope>runtime</scope>
-      <exclusions>
-        <!-- the libraries for other systems -->
-        <exclusion>
-          <groupId>io.netty</groupId>
-          <artifactId>netty-tcnative-boringssl-static</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-classes-epoll</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-native-epoll</artifactId>
-      <classifier>linux-aarch_64</classifier>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-native-epoll</artifactId>
-      <classifier>linux-x86_64</classifier>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>party.iroiro.luajava</groupId>
-      <artifactId>lua51</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>party.iroiro.luajava</groupId>
-      <artifactId>lua51-platform</artifactId>
-      <classifier>natives-desktop</classifier>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>party.iroiro.luajava</groupId>
-      <artifactId>luajava</artifactId>
-    </dependency>
-    <dependency>
-      <!-- with the JDK's HTTP client in place of the three larger ones -->
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>s3</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>apache-client</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>apache5-client</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>netty-nio-client</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <!-- credentials from a role: Kubernetes service accounts, and profiles -->
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>sts</artifactId>
-      <scope>runtime</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>apache-client</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>apache5-client</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>netty-nio-client</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>url-connection-client</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.code-intelligence</groupId>
-      <artifactId>jazzer</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit6</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- scripts/dev/remove-rules runs scenarios without Maven -->
-      <groupId>org.junit.platform</groupId>
-      <artifactId>junit-platform-launcher</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.rondo</groupId>
-      <artifactId>rondo-cluster</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-formats</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-commands</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-frontend</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-admin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-tools</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
 
+  <dependencies>
     <!-- what the tests of all modules share -->
     <dependency>
       <groupId>dev.rondo</groupId>
@@ -245,6 +86,24 @@
   </dependencies>
 
   <build>
+    <pluginManagement>
+      <plugins>
+        <!-- for the tests of later modules, and of redis-compat-tests -->
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-jar-plugin</artifactId>
+          <executions>
+            <execution>
+              <id>fixtures</id>
+              <goals>
+                <goal>test-jar</goal>
+              </goals>
+            </execution>
+          </executions>
+        </plugin>
+      </plugins>
+    </pluginManagement>
+
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -253,10 +112,6 @@
           <execution>
             <id>default-test</id>
             <configuration>
-              <excludes>
-                <exclude>**/simulation/*</exclude>
-                <exclude>**/*$*</exclude>
-              </excludes>
               <systemPropertyVariables>
                 <junit.jupiter.execution.parallel.config.strategy>fixed</junit.jupiter.execution.parallel.config.strategy>
                 <junit.jupiter.execution.parallel.config.fixed.parallelism>4</junit.jupiter.execution.parallel.config.fixed.parallelism>
@@ -267,98 +122,8 @@
               </systemPropertyVariables>
             </configuration>
           </execution>
-          <!-- in one process with its own options, so that the simulator is compiled once -->
-          <execution>
-            <id>simulations</id>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <!-- not -Dtest, which would run the chosen tests in both executions -->
-              <test>${rondo.simulations}</test>
-              <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
-              <argLine>@{argLine} ${rondo.simulation.jvm} ${rondo.side.by.side}</argLine>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- target/rondo/lib holds this jar and all it needs: java -cp 'lib/*' dev.rondo.server.Main -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-clean-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>drop-old-lib</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>clean</goal>
-            </goals>
-            <configuration>
-              <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets>
-                <fileset>
-                  <directory>${rondo.lib.directory}</directory>
-                </fileset>
-              </filesets>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <outputDirectory>${rondo.lib.directory}</outputDirectory>
-        </configuration>
-        <executions>
-          <!-- for redis-compat-tests -->
-          <execution>
-            <goals>
-              <goal>test-jar</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}</outputDirectory>
-              <includes>
-                <include>dev/rondo/server/RepeatedMain*</include>
-                <include>dev/rondo/server/TcpProxy.class</include>
-                <include>dev/rondo/server/TcpProxy$*</include>
-              </includes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>copy-lib</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <outputDirectory>${rondo.lib.directory}</outputDirectory>
-            </configuration>
-          </execution>
         </executions>
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- -Dtest names all tests that run -->
-    <profile>
-      <id>chosen-tests</id>
-      <activation>
-        <property>
-          <name>test</name>
-        </property>
-      </activation>
-      <properties>
-        <rondo.simulations>none</rondo.simulations>
-      </properties>
-    </profile>
-  </profiles>
 </project>

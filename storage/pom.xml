@@ -57,6 +57,7 @@
                 <include>dev/rondo/storage/Prerequisites.class</include>
                 <include>dev/rondo/storage/RandomSeed*.class</include>
                 <include>dev/rondo/storage/SimilarValues.class</include>
+                <include>dev/rondo/storage/WorkingTree.class</include>
                 <include>dev/rondo/storage/engine/StoreCeilings*.class</include>
                 <include>dev/rondo/storage/version/Format10Notes.class</include>
               </includes>

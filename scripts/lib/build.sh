@@ -13,7 +13,7 @@ source "$root/scripts/lib/java.sh"
 is_fresh() {
   local jar newer
   jar="$(compgen -G "$lib/rondo-server-*.jar" | head -n 1)" || return 1
-  newer="$(find "$root"/pom.xml "$root"/{resp,storage,cluster,server}/{pom.xml,src/main} \
+  newer="$(find "$root"/{.,server}/pom.xml "$root"/{resp,storage,cluster,server/*}/{pom.xml,src/main} \
     -newer "$jar" -print -quit)"
   [[ -z "$newer" ]]
 }
@@ -28,7 +28,7 @@ build() (
   # shellcheck disable=SC2064  # the names are meant as they are now
   trap "rm -f '$log' '$begun'" EXIT
   printf 'building...\n' >&2
-  if ! (cd "$root" && ./mvnw -B -ntp -q -Pfast -DskipTests -pl server -am package) >"$log" 2>&1; then
+  if ! (cd "$root" && ./mvnw -B -ntp -q -Pfast -Dmaven.test.skip -pl server/node -am package) >"$log" 2>&1; then
     cat "$log" >&2
     die "the build failed, see above."
   fi

@@ -68,8 +68,8 @@ public record Scenario(String testClass, String method, Consumer<Simulation> bod
   private String command(long seed) {
     return Effort.IS_FULL && testClass.matches(".+SimulationTest")
         ? simulate(seed)
-        : "mvn%s -pl server -am test -Dtest='%s#%s' -Dsurefire.failIfNoSpecifiedTests=false -D%s=%d"
-            .formatted(Effort.IS_FULL ? " -Pslow" : "", testClass, method, Seeds.PROPERTY, seed);
+        : "scripts/test '%s#%s'%s -D%s=%d"
+            .formatted(testClass, method, Effort.IS_FULL ? " -Pslow" : "", Seeds.PROPERTY, seed);
   }
 
   /** The command that plays only some steps of a seed. */

@@ -30,8 +30,8 @@ public enum Release {
       mkdir -p "$2" && work="$(mktemp -d "$2/build-XXXXXX")" && trap 'rm -rf "$work"' EXIT &&
         trap 'exit 130' INT TERM HUP &&
         git -C .. archive "$1" | tar -x -C "$work" &&
-        cd "$work" && rm -r ./*/src/test &&
-        ./mvnw -B -ntp -q -Pfast -DskipTests -pl server -am package &&
+        cd "$work" && rm -rf ./*/src/test server/*/src/test &&
+        ./mvnw -B -ntp -q -Pfast -DskipTests -pl :rondo-server -am package &&
         { mv server/target/rondo/lib "$2" || test -d "$2/lib"; }
       """;
 
