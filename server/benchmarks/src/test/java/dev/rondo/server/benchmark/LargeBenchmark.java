@@ -4,6 +4,7 @@ import dev.rondo.server.redis.reply.RedisValue;
 import dev.rondo.server.tools.bench.BenchReport;
 import dev.rondo.server.tools.bench.IntervalStats;
 import dev.rondo.server.tools.bench.Workload;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -104,7 +105,9 @@ final class LargeBenchmark extends Benchmark {
   }
 
   private Servers join(Testbed testbed, int size, Object... options) throws Exception {
-    Servers joined = testbed.node("node " + size, "--seeds", node.entries(), List.of(options));
+    String secret = Files.readString(node.directory().resolve("secret")).strip();
+    List<?> member = List.of("--seeds", node.entries(), "--cluster-secret", secret);
+    Servers joined = testbed.node("node " + size, member, List.of(options));
     Testbed.await(
         "the join",
         () -> {
