@@ -54,6 +54,17 @@ final class BigKeysTest {
   }
 
   @Test
+  void wantsOnlyLargeValuesAndTheKeysOnItsList() {
+    keys.put(key("listed"), string(LARGE));
+
+    assertThat(keys.wants(key("other"), string(100))).isFalse();
+    assertThat(keys.wants(key("other"), null)).isFalse();
+    assertThat(keys.wants(key("other"), string(LARGE))).isTrue();
+    assertThat(keys.wants(key("listed"), string(100))).isTrue();
+    assertThat(keys.wants(key("listed"), null)).isTrue();
+  }
+
+  @Test
   void forgetsWhatBecameSmallOrWasRemoved() {
     for (String name : new String[] {"shrinks", "goes", "expires", "stays"}) {
       keys.put(key(name), string(LARGE));
