@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /** A well-behaved client that asks repeatedly, while others misbehave. */
 final class Bystander implements AutoCloseable {
 
+  static final Duration LONG_WAIT = Duration.ofSeconds(2);
+
   private static final Duration REPLY_LIMIT = Duration.ofSeconds(30);
   private static final Duration PROGRESS_LIMIT = Duration.ofSeconds(60);
   private static final long PAUSE_MILLIS = 5;
@@ -28,6 +30,8 @@ final class Bystander implements AutoCloseable {
   private final ScheduledFuture<?> asking;
   private final AtomicLong longestNanos = new AtomicLong();
   private final AtomicLong replies = new AtomicLong();
+  private final AtomicLong failures = new AtomicLong();
+  private final AtomicLong lateReplies = new AtomicLong();
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
   Bystander(RedisUnderTest server) {
@@ -37,23 +41,23 @@ final class Bystander implements AutoCloseable {
   }
 
   private void ask() {
-    if (failure.get() != null) {
-      return;
-    }
     try {
       String value = Long.toString(replies.get());
       assertThat(timed("SET", "bystander", value)).isEqualTo(Reply.line("+OK"));
       assertThat(timed("GET", "bystander")).isEqualTo(Reply.bulk(value));
       replies.incrementAndGet();
     } catch (RuntimeException | AssertionError e) {
-      failure.set(e);
+      failures.incrementAndGet();
+      failure.compareAndSet(null, e);
     }
   }
 
   private Reply timed(String... command) {
     long began = System.nanoTime();
     Reply reply = client.call(command);
-    longestNanos.accumulateAndGet(System.nanoTime() - began, Math::max);
+    long nanos = System.nanoTime() - began;
+    longestNanos.accumulateAndGet(nanos, Math::max);
+    lateReplies.addAndGet(nanos < LONG_WAIT.toNanos() ? 0 : 1);
     return reply;
   }
 
@@ -69,6 +73,17 @@ final class Bystander implements AutoCloseable {
         .atMost(PROGRESS_LIMIT)
         .until(() -> failure.get() != null || replies.get() >= soFar + MORE_REPLIES);
     assertThat(failure.get()).isNull();
+  }
+
+  @Override
+  public String toString() {
+    return "the light client did %,d rounds, %d more failed; %d replies took %d s or more, the slowest %d ms"
+        .formatted(
+            replies.get(),
+            failures.get(),
+            lateReplies.get(),
+            LONG_WAIT.toSeconds(),
+            longestNanos.get() / 1_000_000);
   }
 
   @Override

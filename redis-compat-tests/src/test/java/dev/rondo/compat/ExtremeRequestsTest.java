@@ -9,7 +9,6 @@ import dev.rondo.storage.RandomSeed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.SocketTimeoutException;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,8 +34,9 @@ import org.junit.jupiter.api.parallel.Isolated;
  * memory, every request gets a reply, and a light client is served all the time.
  *
  * <p>{@code -Drondo.extremes.minutes=30} runs each test for that long, and also requires that the
- * light client never waits two seconds. {@code -Drondo.seed=42} repeats the commands of a seed, but
- * not their timing. {@code -Drondo.extremes.kinds=VALUE,BITMAP} sends only these kinds.
+ * light client never waits two seconds; add {@code -Drondo.loops=2} for the optimizing compiler.
+ * {@code -Drondo.seed=42} repeats the commands of a seed, but not their timing. {@code
+ * -Drondo.extremes.kinds=VALUE,BITMAP} sends only these kinds.
  */
 @EnabledOnOs(OS.LINUX)
 @Isolated("the light client may get no error, so another class must not starve the nodes")
@@ -44,7 +44,6 @@ class ExtremeRequestsTest {
   private static final long NODE_BYTES = 512L << 20;
 
   private static final int SHORT_ROUNDS = 3;
-  private static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
   private static final long MINUTES = Long.getLong("rondo.extremes.minutes", 0);
   private static final int CLIENTS = MINUTES == 0 ? 6 : 16;
 
@@ -90,7 +89,6 @@ class ExtremeRequestsTest {
     System.out.println("-Drondo.seed=" + seed);
     SplittableRandom random = new SplittableRandom(seed);
     long endNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(MINUTES);
-    Duration longest = Duration.ZERO;
     try (Bystander light = new Bystander(nodes.getFirst());
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<?>> clients = new ArrayList<>();
@@ -107,21 +105,19 @@ class ExtremeRequestsTest {
             .as("%s during %s: %s", node, running, node.outputTail(3000))
             .isTrue();
       }
+      System.out.printf("%,d replies; %s%n", replies.get(), light);
+      for (RondoProcess node : nodes) {
+        System.out.printf("%s took %d MB%n", node, node.peakResidentBytes() >> 20);
+        assertThat(node.peakResidentBytes()).as("VmHWM").isLessThan(NODE_BYTES);
+        MemoryLimitsTest.awaitNoCharge(node);
+      }
+      assertThat(errors.keySet()).noneMatch(error -> error.contains("internal error"));
       light.assertServed();
-      longest = light.takeLongestWait();
+      if (MINUTES > 0) {
+        assertThat(light.takeLongestWait()).as("the longest wait").isLessThan(Bystander.LONG_WAIT);
+      }
     } finally {
       errors.forEach((error, count) -> System.out.printf("%,9d %s%n", count, error));
-    }
-    System.out.printf(
-        "%,d replies; the light client waited at most %d ms%n", replies.get(), longest.toMillis());
-    for (RondoProcess node : nodes) {
-      System.out.printf("%s took %d MB%n", node, node.peakResidentBytes() >> 20);
-      assertThat(node.peakResidentBytes()).as("VmHWM").isLessThan(NODE_BYTES);
-      MemoryLimitsTest.awaitNoCharge(node);
-    }
-    assertThat(errors.keySet()).noneMatch(error -> error.contains("internal error"));
-    if (MINUTES > 0) {
-      assertThat(longest).as("the light client's longest wait").isLessThan(LONGEST_WAIT);
     }
   }
 
