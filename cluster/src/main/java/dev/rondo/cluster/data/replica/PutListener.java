@@ -19,8 +19,8 @@ public interface PutListener {
   }
 
   /**
-   * Whether changes are wanted. Asked for each change, under the locks of the keys. So a listener
-   * that is enabled, and then reads a key, either sees a change or is notified of it.
+   * Whether changes are wanted. Asked for each change once it is visible. So a listener that is
+   * enabled, and then reads a key, either sees a change or is notified of it.
    */
   boolean isListening();
 

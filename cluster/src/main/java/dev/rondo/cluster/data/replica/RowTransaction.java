@@ -140,7 +140,6 @@ final class RowTransaction<T extends @Nullable Object>
   static final class Attempt {
     private final Replica replica;
     private final Rows rows;
-    private final boolean notifies;
     private final @Nullable RecordedEvents events;
 
     /** The last entry of each changed key; empty if it was purged or flushed. */
@@ -154,7 +153,6 @@ final class RowTransaction<T extends @Nullable Object>
     private Attempt(Replica replica, Rows rows) {
       this.replica = replica;
       this.rows = rows;
-      this.notifies = replica.listener().isListening();
       this.events = replica.writes().recorder();
     }
 
@@ -183,9 +181,7 @@ final class RowTransaction<T extends @Nullable Object>
       }
       replica.stores(key, write);
       expiredFields += write.expiredFields();
-      if (notifies
-          && write.isVisible()
-          && (replica.listener().wants(key, write.written()) || written.containsKey(key))) {
+      if (write.isVisible()) {
         written.put(key, Optional.ofNullable(write.written()));
       }
       if (events != null) {
@@ -207,29 +203,38 @@ final class RowTransaction<T extends @Nullable Object>
     /** See {@link UndoWindow#flush}. */
     void flush(int database, long upTo, long time) {
       written.replaceAll((key, entry) -> key.database() == database ? Optional.empty() : entry);
-      flushed = notifies;
+      flushed = true;
       replica.ages().resetAll();
       replica.undoWindow().flush(rows, database, upTo, time);
     }
 
     void noteFlush(int database, long upTo) {
-      flushed = notifies;
+      flushed = true;
       replica.ages().resetAll();
       rows.noteFlush(database, upTo);
     }
 
     void noteOvertakenFlush(int database, long time) {
-      flushed = notifies;
+      flushed = true;
       replica.ages().resetAll();
       rows.noteOvertakenFlush(database, time);
     }
 
     void swap(int one, int other) {
-      swapped = notifies;
+      swapped = true;
       rows.swap(one, other);
     }
 
     private void report(PutListener listener, KeyEventListener eventListener, long origin) {
+      if (listener.isListening()) {
+        tell(listener, origin);
+      }
+      if (expiredFields > 0) {
+        eventListener.fieldsExpired(expiredFields);
+      }
+    }
+
+    private void tell(PutListener listener, long origin) {
       written.forEach((key, entry) -> listener.written(key, entry.orElse(null)));
       written.forEach((key, entry) -> listener.changed(key, origin, entry.orElse(null)));
       if (flushed) {
@@ -237,9 +242,6 @@ final class RowTransaction<T extends @Nullable Object>
       }
       if (swapped) {
         listener.swapped();
-      }
-      if (expiredFields > 0) {
-        eventListener.fieldsExpired(expiredFields);
       }
     }
   }

@@ -42,7 +42,8 @@ class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Completion
   private final RowWrite<T> write;
   private final long origin;
   private final Completion<T> done;
-  private boolean notifies;
+  private boolean isVisible;
+  private boolean isBorrowed;
   private boolean recovered;
 
   /** The write's element in the {@link EventQueue}; null if it has no events. */
@@ -136,12 +137,13 @@ class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Completion
       write.computeDelta();
       write.loadWhole();
     }
-    notifies =
-        write.changes()
-            && replica.listener().wants(key, write.written())
-            && write.isVisible()
-            && !key.isHidden();
-    return notifies && stored != null && stored.isBorrowed() ? apply(stored.owned()) : outcome;
+    isVisible = write.isVisible() && !key.isHidden();
+    isBorrowed = stored != null && stored.isBorrowed();
+    return stored != null && isBorrowed && isWanted() ? apply(stored.owned()) : outcome;
+  }
+
+  private boolean isWanted() {
+    return isVisible && replica.listener().wants(key, write.written());
   }
 
   private void requireUnlocked(boolean changes) {
@@ -169,10 +171,26 @@ class SingleWrite<T extends @Nullable Object> implements Mutation<T>, Completion
       start();
       return;
     }
-    if (notifies) {
-      replica.listener().written(key, write.written());
-      replica.listener().changed(key, origin, write.written());
+    if (!isWanted()) {
+      complete(result);
+    } else if (isBorrowed) {
+      // the listener has only just begun, and its reads would overwrite the result's bytes
+      Entry written = write.written();
+      Entry owned = written == null ? null : written.owned();
+      complete(result);
+      tellListener(owned);
+    } else {
+      tellListener(write.written());
+      complete(result);
     }
+  }
+
+  private void tellListener(@Nullable Entry written) {
+    replica.listener().written(key, written);
+    replica.listener().changed(key, origin, written);
+  }
+
+  private void complete(T result) {
     if (write.expiredFields() > 0) {
       replica.events().fieldsExpired(write.expiredFields());
     }
