@@ -37,6 +37,10 @@ public final class TreeElements extends MapElements {
 
   private static final int MIN_HEAVY_ELEMENTS = 128;
   private static final long HEAVY_BYTES = 64 << 10;
+
+  /** A row is read and written whole, so even two elements of this weight are kept in a tree. */
+  private static final long HUGE_BYTES = 4 << 20;
+
   private static final int HASH_BYTES = Integer.BYTES;
 
   /** The id of a tree that belongs to no row yet. */
@@ -125,7 +129,8 @@ public final class TreeElements extends MapElements {
     boolean heavy =
         array.size() >= Math.min(MIN_HEAVY_ELEMENTS, minElements)
             && array.weightBytes() > HEAVY_BYTES;
-    return heavy || array.size() >= minElements;
+    boolean huge = array.size() > 1 && array.weightBytes() > HUGE_BYTES;
+    return heavy || huge || array.size() >= minElements;
   }
 
   /**
@@ -139,7 +144,8 @@ public final class TreeElements extends MapElements {
       return isLarge(array, limit) ? of(type, array) : array;
     }
     if (elements instanceof TreeElements tree
-        && tree.size() < Math.min(MIN_HEAVY_ELEMENTS, minElements) / 2) {
+        && tree.size() < Math.min(MIN_HEAVY_ELEMENTS, minElements) / 2
+        && (tree.size() == 1 || tree.weightBytes() < HUGE_BYTES / 2)) {
       return tree.inMemory();
     }
     return elements;
@@ -407,12 +413,10 @@ public final class TreeElements extends MapElements {
   @Override
   public Elements edit(ElementEdits edits, Dot dot) {
     SortedMap<byte[], SingleElement> changed = new TreeMap<>(ShortKeys::compare);
-    List<Edit> stored = new ArrayList<>(edits.size());
     for (Map.Entry<byte[], SingleElement> element : edited(edits, dot)) {
       changed.put(element.getKey(), element.getValue());
-      stored.add(StoredElement.edit(placeKey(element.getKey()), element.getValue()));
     }
-    return withStored(stored, changesWith(changed));
+    return with(changed);
   }
 
   @Override

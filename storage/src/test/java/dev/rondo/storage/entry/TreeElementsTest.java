@@ -129,6 +129,22 @@ class TreeElementsTest {
   }
 
   @Test
+  void aFewHugeElementsAreATreeUntilMostAreGone() {
+    ElementEdits five = new ElementEdits();
+    for (byte i = 0; i < 5; i++) {
+      five.put(new byte[] {i}, new byte[1 << 20]);
+    }
+    Dot dot = new Dot(1, 1, 1);
+    Elements elements = fitting(MapElements.of(five, dot));
+    for (byte i = 0; i < 4; i++) {
+      assertThat(elements).isInstanceOf(TreeElements.class);
+      elements =
+          fitting(((MapElements) elements).edit(new ElementEdits().remove(new byte[] {i}), dot));
+    }
+    assertThat(elements).isInstanceOf(ArrayElements.class);
+  }
+
+  @Test
   void aTimelineIsATreeThatCountsTheMemoryOfItsPages() {
     ElementEdits posts = new ElementEdits();
     byte[] position = ListPositions.first();
