@@ -167,7 +167,7 @@ final class ExtremeCommands {
 
   private void readCollection() throws IOException {
     int n = random.nextInt(3);
-    switch (random.nextInt(8)) {
+    switch (random.nextInt(12)) {
       case 0 -> call("HGETALL", "hash" + n);
       case 1 -> call("HMGET", "hash" + n, Many.names("f", count));
       case 2 -> call("LRANGE", "list" + n, 0, count);
@@ -175,6 +175,10 @@ final class ExtremeCommands {
       case 4 -> call(oneOf("SUNION", "SINTER", "SUNIONSTORE"), "set0", "set1", "set2");
       case 5 -> call("SRANDMEMBER", "set" + n, -count);
       case 6 -> call("ZRANGE", "zset" + n, 0, count, "WITHSCORES");
+      case 7 -> call(oneOf("ZPOPMIN", "ZRANDMEMBER"), "zset" + n, count);
+      case 8 -> call("ZUNIONSTORE", "zset" + n, 3, "zset0", "zset1", "set" + n);
+      case 9 -> call(oneOf("SPOP", "SRANDMEMBER"), "set" + n, count);
+      case 10 -> call("XREAD", "STREAMS", "stream0", "stream1", "stream2", 0, 0, 0);
       default -> call("XRANGE", "stream" + n, "-", "+");
     }
   }

@@ -125,9 +125,9 @@ class MemoryLimitsTest {
     assertThat(client.call("ZADD", "zset", new Many(2 * 250_000, i -> i / 2))).isEqualTo(NO_ROOM);
     assertThat(client.call("SADD", "set", Many.names("m", 210_000))).isEqualTo(NO_ROOM);
     assertThat(client.call("EXISTS", "zset", "set")).isEqualTo(":0");
-    assertThat(client.call("ZADD", "zset", new Many(2 * 90_000, i -> i / 2))).isEqualTo(":90000");
-    assertThat(client.call("SADD", "set", Many.names("m", 180_000))).isEqualTo(":180000");
-    assertThat(client.call("RPUSH", "list", Many.names("m", 180_000))).isEqualTo(":180000");
+    assertThat(client.call("ZADD", "zset", new Many(2 * 125_000, i -> i / 2))).isEqualTo(":125000");
+    assertThat(client.call("SADD", "set", Many.names("m", 155_000))).isEqualTo(":155000");
+    assertThat(client.call("RPUSH", "list", Many.names("m", 155_000))).isEqualTo(":155000");
   }
 
   @Test

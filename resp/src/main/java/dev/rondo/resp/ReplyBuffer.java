@@ -220,6 +220,21 @@ public final class ReplyBuffer {
     other.release();
   }
 
+  /**
+   * Adds a part of a reply that has begun, even if the memory for replies is exhausted: the reply
+   * can no longer become an error.
+   *
+   * @param part must not change any more
+   */
+  public void appendPart(byte[] part) {
+    if (part.length <= COPY_BYTES) {
+      room(part.length, true).writeBytes(part);
+    } else {
+      sealTail();
+      seal(Unpooled.wrappedBuffer(part));
+    }
+  }
+
   private void moveSegmentsTo(ReplyBuffer to) {
     for (ByteBuf head = sealed.peek(); head != null; head = sealed.peek()) {
       to.beginUse(head);

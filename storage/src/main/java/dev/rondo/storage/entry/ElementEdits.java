@@ -97,6 +97,9 @@ public final class ElementEdits {
 
   /** Values do not count: a client has just sent them, or they were checked when they were read. */
   private void grow(byte[] key) {
+    if (bytes > 0) { // the charge of a request covers its first edit
+      WorkMemory.current().addEdit(key.length);
+    }
     bytes += EDIT_BYTES + key.length;
     if (bytes > MapElements.MAX_COPIED_BYTES) {
       throw StoreException.tooLarge(

@@ -3,7 +3,7 @@ package dev.rondo.cluster.data.keyspace;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link Transaction} that wraps other work and carries its attributes as fields. */
-record DescribedTransaction<T extends @Nullable Object>(
+public record DescribedTransaction<T extends @Nullable Object>(
     Transaction<T> work,
     Transaction.Kind kind,
     long origin,

@@ -95,15 +95,20 @@ public interface Update<T extends @Nullable Object> {
     if (fence.equals(Fence.NONE)) {
       return update;
     }
-    Update<T> checked =
+    return describedAs(
+        update,
         (current, nowMillis) -> {
           fence.check();
           return update.apply(current, nowMillis);
-        };
+        });
+  }
+
+  /** Returns {@code wrapper} with the attributes of the update that it applies. */
+  static <T extends @Nullable Object> Update<T> describedAs(Update<T> update, Update<T> wrapper) {
     return update instanceof Described<T> known
         ? new Described<>(
-            checked, known.use, known.fields, known.origin, known.retryGuard, known.turn)
-        : checked;
+            wrapper, known.use, known.fields, known.origin, known.retryGuard, known.turn)
+        : wrapper;
   }
 
   /** An update that uses only existence, type, version and expiry of the entry. */

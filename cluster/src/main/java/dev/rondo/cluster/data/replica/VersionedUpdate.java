@@ -178,9 +178,17 @@ final class VersionedUpdate<T extends @Nullable Object> extends RowWrite<T> {
         new Applied(
             decision,
             next,
-            stored != null && removesExpired ? stored.expiredFields(nowMillis) : 0,
+            stored != null && removesExpired ? removedExpiredFields(stored, next.entry()) : 0,
             observed ? ChangeEvents.of(current, change, next.entry(), nowMillis) : List.of());
     return next.toOutcome(change.result());
+  }
+
+  /** One write removes only a part of very many expired fields. */
+  private int removedExpiredFields(Entry stored, @Nullable Entry written) {
+    int expired = stored.expiredFields(nowMillis);
+    return expired == 0 || written == null
+        ? expired
+        : Math.max(0, expired - written.expiredFields(nowMillis));
   }
 
   /** Rule 1: a leased write replaces the row only if its ballot is the latest event of both. */

@@ -14,6 +14,12 @@ public interface EnclosingTransaction {
    */
   void commandFailed(Throwable cause);
 
+  /** Called when a command has ended, with the memory that its edits hold until the commit. */
+  void edited(long bytes);
+
+  /** What the edits and replies of a MULTI's earlier commands hold. */
+  long heldBytes();
+
   /**
    * Runs a task once, and only if the transaction commits.
    *

@@ -2,6 +2,7 @@ package dev.rondo.server.command;
 
 import dev.rondo.cluster.Consistency;
 import dev.rondo.cluster.async.EarlyReply;
+import dev.rondo.cluster.data.keyspace.DescribedTransaction;
 import dev.rondo.cluster.data.keyspace.Fence;
 import dev.rondo.cluster.data.keyspace.KeyEvent;
 import dev.rondo.cluster.data.keyspace.Keyspace;
@@ -29,12 +30,12 @@ import dev.rondo.server.session.Session;
 import dev.rondo.server.session.Timeline;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Stage;
+import dev.rondo.storage.entry.ArrayElements;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.key.Key;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -61,6 +62,9 @@ public final class Invocation {
 
   /** This call's position among its client's writes; null for a read, and inside EXEC. */
   private final WriteOrder.@Nullable Turn turn;
+
+  /** Null until work starts that may gather memory. */
+  private @Nullable WorkCharge workCharge;
 
   private long replyBytes;
   private boolean repliesError;
@@ -213,7 +217,7 @@ public final class Invocation {
 
   /** Replies even if CLIENT REPLY has turned replies off, as for a pushed message. */
   public void replyAlways(Reply reply) {
-    endTurn();
+    endWork();
     target.deliverAlways(out -> write(reply, out));
   }
 
@@ -233,7 +237,7 @@ public final class Invocation {
    * @param asked the consistency that the request specifies
    */
   public void dispatchAs(Command other, ConsistencyChoice asked) {
-    endTurn();
+    endWork();
     if (context.dispatch(session, other.timedBy(timeline), asked, target)
         == RequestOutcome.HELD_BACK) {
       throw CommandException.refusal(
@@ -243,7 +247,7 @@ public final class Invocation {
 
   /** Replies with the error for a failure. */
   public void fail(Throwable failure) {
-    endTurn();
+    endWork();
     target.deliverFailure(failure, out -> writeError(failure, out));
   }
 
@@ -257,7 +261,8 @@ public final class Invocation {
     try {
       reply.accept(result, out);
     } catch (RuntimeException e) {
-      if (e instanceof ReplyMemoryException) {
+      if (e instanceof ReplyMemoryException
+          || (e instanceof CommandException error && error.isLimit())) {
         out.buffer().truncate(before);
       } else if (out.buffer().readableBytes() != before) {
         throw e;
@@ -272,7 +277,7 @@ public final class Invocation {
   /** Writes an encoded part of a long reply. */
   void writePart(List<byte[]> part, ReplyWriter out) {
     for (byte[] bytes : part) {
-      out.encoded(bytes);
+      out.buffer().appendPart(bytes);
       replyBytes += bytes.length;
     }
   }
@@ -379,12 +384,25 @@ public final class Invocation {
       if (entry == null && key != null) {
         keyspace.happened(key, KeyEvent.MISSED);
       }
-      super.accept(entry, out);
+      // an array's elements are few, and are used without copies
+      if (entry != null
+          && entry.elements() instanceof MapElements all
+          && !(all instanceof ArrayElements)) {
+        var _ =
+            WorkCharge.during(
+                Invocation.this,
+                () -> {
+                  super.accept(entry, out);
+                  return true;
+                });
+      } else {
+        super.accept(entry, out);
+      }
     }
   }
 
   private void replyLong(Entry entry, Function<Entry, LongReply> inParts) {
-    endTurn();
+    endWork();
     LongReply reply;
     try {
       reply = inParts.apply(entry);
@@ -468,9 +486,7 @@ public final class Invocation {
   /** Works on several keys at once, as one step of the command. */
   public <T extends @Nullable Object> void transact(
       List<Key> keys, Transaction<T> work, Completion<T> done) {
-    if (context.checks().dataLimit().countsUses()) {
-      keys.forEach(this::noteUse);
-    }
+    keys.forEach(this::noteUse);
     keyspace.transact(keys, consistency, by(work), done);
   }
 
@@ -515,12 +531,14 @@ public final class Invocation {
         new Completion<>() {
           @Override
           public void success(AttemptResult<T> attempt) {
-            endTurn();
             T found = attempt.found();
-            byte[][] again = attempt.again();
             if (found != null) {
-              reply(out -> reply.accept(found, out));
-            } else if (spec().waiting() == null) {
+              answering(reply).success(found);
+              return;
+            }
+            endWork();
+            byte[][] again = attempt.again();
+            if (spec().waiting() == null) {
               reply(nothing);
             } else if (again == null) {
               target.deliverNothing(out -> write(nothing, out));
@@ -542,8 +560,9 @@ public final class Invocation {
   }
 
   private <T extends @Nullable Object> Update<T> by(Update<T> update) {
+    Update<T> charged = update.needsElements() ? workCharge().charging(update) : update;
     return Update.withClient(
-        session.caching().origin(), retryGuard, turn, Update.withFence(fence(), update));
+        session.caching().origin(), retryGuard, turn, Update.withFence(fence(), charged));
   }
 
   /**
@@ -553,9 +572,19 @@ public final class Invocation {
   private <T extends @Nullable Object> Transaction<T> by(Transaction<T> work) {
     Transaction.Kind kind =
         work.kind() == Transaction.Kind.WRITES ? spec().kindOfWork() : work.kind();
-    return Transaction.of(kind, work)
-        .withClient(session.caching().origin(), retryGuard, turn)
-        .withFence(fence());
+    // each command of a script has its own charge
+    Transaction<T> charged =
+        spec().transactionRunner() == null ? workCharge().charging(work) : work;
+    return new DescribedTransaction<>(
+        charged, kind, session.caching().origin(), retryGuard, turn, work.lock(), fence());
+  }
+
+  /** For work that gathers memory outside an update of contents, a transaction, or a read. */
+  public WorkCharge workCharge() {
+    if (workCharge == null) {
+      workCharge = new WorkCharge(this);
+    }
+    return workCharge;
   }
 
   /**
@@ -580,7 +609,15 @@ public final class Invocation {
     }
   }
 
-  private void endTurn() {
+  /** The call has its outcome: its work holds no memory any more, and later writes may run. */
+  private void endWork() {
+    WorkCharge ended = workCharge;
+    if (ended != null) {
+      ended.end();
+      if (!mayWait() && keyspace instanceof EnclosingTransaction transaction) {
+        transaction.edited(ended.editBytes());
+      }
+    }
     if (turn != null) {
       turn.end();
     }
@@ -634,7 +671,7 @@ public final class Invocation {
     @Override
     public void success(T value) {
       result = value;
-      endTurn();
+      endWork();
       target.deliver(this);
     }
 
@@ -653,10 +690,8 @@ public final class Invocation {
     public long heldBytes() {
       return switch (result) {
         case Entry entry -> entry.elements().memoryBytes();
-        case byte[][] values ->
-            Arrays.stream(values).filter(Objects::nonNull).mapToLong(value -> value.length).sum();
         case Reply inner -> inner.heldBytes();
-        case null, default -> 0;
+        case null, default -> workCharge == null ? 0 : workCharge.resultBytes();
       };
     }
 

@@ -1,7 +1,9 @@
 package dev.rondo.server.command;
 
 import dev.rondo.server.redis.syntax.Arguments;
+import dev.rondo.storage.entry.WorkMemory;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /**
  * Selects random elements. A positive count selects distinct ones; a negative count allows
@@ -41,21 +43,9 @@ public final class RandomElements {
       }
       return random.ints(-count, 0, size).toArray();
     }
-    int[] places = new int[size];
-    for (int i = 0; i < size; i++) {
-      places[i] = i;
-    }
-    return count >= size ? places : chosen((int) count, places, random);
-  }
-
-  /** The first steps of a Fisher-Yates shuffle, in place. */
-  private static int[] chosen(int count, int[] places, RandomGenerator random) {
-    int[] chosen = new int[count];
-    for (int i = 0; i < count; i++) {
-      int other = random.nextInt(i, places.length);
-      chosen[i] = places[other];
-      places[other] = places[i];
-    }
-    return chosen;
+    WorkMemory.current().addElements(Math.min(count, size), 0);
+    return count >= size
+        ? IntStream.range(0, size).toArray()
+        : random.ints(0, size).distinct().limit(count).toArray();
   }
 }

@@ -37,7 +37,7 @@ final class LongForwardedRead implements Completion<byte[]> {
   private void deliver(byte[] part, ForwardRequest next) {
     isBegun |= part.length > 0;
     target.deliverPart(
-        out -> out.encoded(part),
+        out -> out.buffer().appendPart(part),
         isConnected -> {
           if (isConnected) {
             forwarder.forwardLong(from, ForwardCodec.encode(next), this);
@@ -61,7 +61,7 @@ final class LongForwardedRead implements Completion<byte[]> {
       return;
     }
     if (part.next() == ReplyPart.END) {
-      target.deliver(out -> out.encoded(part.bytes()));
+      target.deliver(out -> out.buffer().appendPart(part.bytes()));
     } else {
       deliver(part.bytes(), new ForwardRequest.NextPart(part.next()));
     }

@@ -7,11 +7,11 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.bitmaps.BitOps.Operator;
-import dev.rondo.server.command.strings.LoadedValues;
 import dev.rondo.server.command.strings.Strings;
 import dev.rondo.server.command.strings.ValueLimit;
 import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.WorkMemory;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,27 +72,21 @@ final class BitCommands {
     List<Key> keys = call.keys();
     call.transact(
         keys,
-        view -> combine(call, view, operator, keys.getFirst(), keys.subList(1, keys.size())),
+        view -> combine(view, operator, keys.getFirst(), keys.subList(1, keys.size())),
         (length, out) -> out.integer(length));
   }
 
   private static int combine(
-      Invocation call,
-      Transaction.View view,
-      Operator operator,
-      Key destination,
-      List<Key> sources) {
-    byte[] result;
-    try (LoadedValues loaded = new LoadedValues(call)) {
-      List<byte[]> values = new ArrayList<>();
-      for (Key key : sources) {
-        Entry entry = view.lookUp(key);
-        loaded.add(Strings.lengthOf(entry));
-        values.add(Strings.valueOrEmpty(entry));
-      }
-      loaded.add(values.stream().mapToLong(value -> value.length).max().orElse(0));
-      result = BitOps.combine(operator, values);
+      Transaction.View view, Operator operator, Key destination, List<Key> sources) {
+    WorkMemory memory = WorkMemory.current();
+    List<byte[]> values = new ArrayList<>();
+    for (Key key : sources) {
+      Entry entry = view.lookUp(key);
+      memory.addValue(Strings.lengthOf(entry));
+      values.add(Strings.valueOrEmpty(entry));
     }
+    memory.addValue(values.stream().mapToLong(value -> value.length).max().orElse(0));
+    byte[] result = BitOps.combine(operator, values);
     int length = result.length;
     Update<Integer> update =
         (_, _) -> length == 0 ? Change.delete(0) : Change.putString(length, result).as(Events.SET);

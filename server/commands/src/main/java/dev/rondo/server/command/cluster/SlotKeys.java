@@ -5,6 +5,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.scan.ChunkChain;
 import dev.rondo.server.redis.syntax.Numbers;
+import dev.rondo.storage.entry.WorkMemory;
 import dev.rondo.storage.key.Slots;
 import dev.rondo.storage.store.ScanChunk;
 import java.util.ArrayList;
@@ -46,7 +47,7 @@ final class SlotKeys {
       call.reply(ReplyWriter::emptyArray);
       return;
     }
-    Collector collector = new Collector((int) slot, limit);
+    Collector collector = new Collector((int) slot, limit, call.workCharge());
     walk(
         call,
         (int) slot,
@@ -100,9 +101,11 @@ final class SlotKeys {
   private static final class Collector implements Predicate<ScanChunk> {
     private final int slot;
     private final long limit;
+    private final WorkMemory memory;
     private final List<byte[]> keys = new ArrayList<>();
 
-    Collector(int slot, long limit) {
+    Collector(int slot, long limit, WorkMemory memory) {
+      this.memory = memory;
       this.slot = slot;
       this.limit = limit;
     }
@@ -111,7 +114,7 @@ final class SlotKeys {
     public boolean test(ScanChunk chunk) {
       for (ScanChunk.Row row : chunk.rows()) {
         if (row.key().slot() == slot && keys.size() < limit) {
-          keys.add(row.key().bytes());
+          keys.add(memory.keep(row.key().bytes()));
         }
       }
       return keys.size() < limit && isInside(slot, chunk);

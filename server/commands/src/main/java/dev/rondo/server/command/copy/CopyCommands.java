@@ -142,11 +142,15 @@ public final class CopyCommands {
     try {
       return Steps.write(call, transfer.keys(), view -> transfer.run(view, null));
     } catch (StoreException e) {
-      throw e.kind() == StoreException.Kind.TOO_LARGE
-          ? CommandException.limit(
-              "ERR the value is too large for one transaction, nothing was done. AT ONE copies it in steps")
-          : e;
+      throw e.kind() == StoreException.Kind.TOO_LARGE ? tooLarge() : e;
+    } catch (CommandException e) {
+      throw e.isLimit() && e.code().equals("OOM") ? tooLarge() : e;
     }
+  }
+
+  private static CommandException tooLarge() {
+    return CommandException.limit(
+        "ERR the value is too large for one transaction, nothing was done. AT ONE copies it in steps");
   }
 
   private int databaseOfCopy(byte[][] arguments) {

@@ -2,38 +2,19 @@ package dev.rondo.server.command.dispatch;
 
 import dev.rondo.server.command.table.Command;
 import dev.rondo.server.command.table.CommandFlag;
-import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.server.session.ClientMemory;
-import java.util.EnumSet;
-import java.util.Set;
 
 /**
  * Estimates the most heap memory that a command takes between its arrival and its reply.
  *
  * <p>Each argument exists twice: as it was received, and in the form in which it is stored or sent.
  * The constants are the objects around it. {@code MemoryLimitsTest} runs the largest requests that
- * they admit.
+ * they admit. What the command's work gathers is known only when it runs, and has a {@link
+ * dev.rondo.server.command.WorkCharge}.
  */
 public final class RequestCost {
   /** An array's header, and an element of the reply. */
   private static final long ARGUMENT_BYTES = 96;
-
-  /** An element's edit, its entries in the new pages of two trees, and its part of the delta. */
-  private static final long ELEMENT_BYTES = 320;
-
-  /** In a cluster also the element's form in messages, and its edit on a replica. */
-  private static final long CLUSTER_ELEMENT_BYTES = 704;
-
-  /** The edits of this number of arguments are not charged, so that short writes stay small. */
-  private static final int FEW_ARGUMENTS = 128;
-
-  private static final Set<CommandGroup> COLLECTIONS =
-      EnumSet.of(
-          CommandGroup.HASH,
-          CommandGroup.SET,
-          CommandGroup.LIST,
-          CommandGroup.SORTED_SET,
-          CommandGroup.GEO);
 
   /** A key's lock, its rows before and after, and its record in the log. */
   private static final long KEY_BYTES = 576;
@@ -66,14 +47,12 @@ public final class RequestCost {
 
   private final ClientMemory memory;
   private final long keyBytes;
-  private final long elementBytes;
 
   public RequestCost(ClientMemory memory, boolean inCluster) {
     this.memory = memory;
     double copies = (double) memory.maxBytes() / (inCluster ? LONG_BYTES_IN_CLUSTER : LONG_BYTES);
     this.longCopies = Math.clamp(copies, 2, 6);
     this.keyBytes = inCluster ? CLUSTER_KEY_BYTES : KEY_BYTES;
-    this.elementBytes = inCluster ? CLUSTER_ELEMENT_BYTES : ELEMENT_BYTES;
   }
 
   /** The cost of a command that has no prefix such as AT, in bytes. */
@@ -86,17 +65,7 @@ public final class RequestCost {
     long keys = command.keyCount(database);
     return keys <= QUEUES_OF_A_WORKER && command.is(CommandFlag.BLOCKING)
         ? bytes
-        : bytes + keyBytes * keys + editBytes(command, keys);
-  }
-
-  /** Each argument of a collection's write may be an element, unless it is a key. */
-  private long editBytes(Command command, long keys) {
-    long elements = command.arguments().length - keys - FEW_ARGUMENTS;
-    return elements > 0
-            && command.is(CommandFlag.WRITE)
-            && COLLECTIONS.contains(command.spec().group())
-        ? elementBytes * elements
-        : 0;
+        : bytes + keyBytes * keys;
   }
 
   /** The least cost of a request of which only the length is known. */

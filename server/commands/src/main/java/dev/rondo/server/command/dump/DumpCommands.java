@@ -121,13 +121,12 @@ public final class DumpCommands {
       call.inTurn(_ -> restoreLarge(call, options, reply));
       return;
     }
-    call.update(
-        key,
+    Update<Boolean> update =
         change(
             call,
             options,
-            at -> DumpedValue.put(true, checked(() -> payloads.restore(payload)), at)),
-        (_, out) -> reply.writeTo(out));
+            at -> DumpedValue.put(true, checked(() -> payloads.restore(payload)), at));
+    call.update(key, call.workCharge().charging(update), (_, out) -> reply.writeTo(out));
   }
 
   private void restoreLarge(Invocation call, RestoreOptions options, Reply reply) {

@@ -19,6 +19,7 @@ import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.WriteOutcome;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.WorkMemory;
 import dev.rondo.storage.key.Key;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -109,18 +110,22 @@ public final class MigrateCommand {
               call.consistency(),
               Transaction.of(
                   Transaction.Kind.READS,
-                  view -> {
-                    Map<Key, List<byte[]>> commands = new LinkedHashMap<>();
-                    Map<Key, WatchedKeys.Version> versions = new LinkedHashMap<>();
-                    for (Key key : keys) {
-                      Entry entry = view.read(key);
-                      if (entry != null) {
-                        commands.put(key, restore(key, entry, view.nowMillis(), replace));
-                        versions.put(key, WatchedKeys.Version.of(entry));
-                      }
-                    }
-                    return new Dumped(commands, WatchedKeys.of(versions));
-                  }),
+                  call.workCharge()
+                      .charging(
+                          (Transaction<Dumped>)
+                              view -> {
+                                Map<Key, List<byte[]>> commands = new LinkedHashMap<>();
+                                Map<Key, WatchedKeys.Version> versions = new LinkedHashMap<>();
+                                for (Key key : keys) {
+                                  Entry entry = view.read(key);
+                                  if (entry != null) {
+                                    commands.put(
+                                        key, restore(key, entry, view.nowMillis(), replace));
+                                    versions.put(key, WatchedKeys.Version.of(entry));
+                                  }
+                                }
+                                return new Dumped(commands, WatchedKeys.of(versions));
+                              })),
               then(dumped -> send(dumped, number)));
     }
 
@@ -132,7 +137,7 @@ public final class MigrateCommand {
                   Bytes.of("RESTORE"),
                   key.bytes(),
                   Bytes.of(Long.toString(ttlMillis)),
-                  payloads.dump(DumpedValue.of(entry, nowMillis))));
+                  WorkMemory.kept(payloads.dump(DumpedValue.of(entry, nowMillis)))));
       if (replace) {
         words.add(Bytes.of("REPLACE"));
       }

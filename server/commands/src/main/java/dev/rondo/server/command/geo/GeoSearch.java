@@ -1,6 +1,7 @@
 package dev.rondo.server.command.geo;
 
 import dev.rondo.server.command.sortedsets.SortedSet;
+import dev.rondo.storage.entry.WorkMemory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;
@@ -67,7 +68,8 @@ final class GeoSearch {
       GeoPoint point = Geohash.point(score);
       OptionalDouble distance = shape.distance(center, point);
       if (distance.isPresent()) {
-        found.add(new Match(places.member(rank), score, point, distance.getAsDouble()));
+        found.add(
+            new Match(WorkMemory.kept(places.member(rank)), score, point, distance.getAsDouble()));
         if (limit > 0 && found.size() >= limit) {
           return;
         }

@@ -16,6 +16,7 @@ import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.HashFields;
 import dev.rondo.storage.entry.Increment;
+import dev.rondo.storage.entry.WorkMemory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -81,7 +82,7 @@ final class FieldAccessCommands {
   }
 
   private static List<Optional<byte[]>> stored(Hash hash, List<byte[]> fields) {
-    return fields.stream().map(field -> Optional.ofNullable(hash.stored(field))).toList();
+    return fields.stream().map(field -> Optional.ofNullable(hash.kept(field))).toList();
   }
 
   /** A field that is named twice is gone the second time. */
@@ -89,7 +90,7 @@ final class FieldAccessCommands {
     ElementEdits edits = hash.edits();
     List<Optional<byte[]>> found = new ArrayList<>();
     for (byte[] field : fields) {
-      byte[] stored = edits.removes(field) ? null : hash.stored(field);
+      byte[] stored = edits.removes(field) ? null : hash.kept(field);
       found.add(Optional.ofNullable(stored));
       edits.remove(field);
     }
@@ -109,7 +110,7 @@ final class FieldAccessCommands {
               || HashFields.expireAtMillis(stored) != Entry.NO_EXPIRY)) {
         edits.put(
             fields.get(i),
-            HashFields.encode(HashFields.value(stored), atMillis),
+            WorkMemory.rewritten(HashFields.encode(HashFields.value(stored), atMillis)),
             Increment.rewriting(stored));
         changed = true;
       }

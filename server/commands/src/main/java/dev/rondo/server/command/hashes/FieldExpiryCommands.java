@@ -18,6 +18,7 @@ import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.HashFields;
 import dev.rondo.storage.entry.Increment;
+import dev.rondo.storage.entry.WorkMemory;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -134,7 +135,7 @@ final class FieldExpiryCommands {
     }
     edits.put(
         field,
-        HashFields.encode(HashFields.value(stored), asked.expireAtMillis()),
+        WorkMemory.rewritten(HashFields.encode(HashFields.value(stored), asked.expireAtMillis())),
         Increment.rewriting(stored));
     return DONE;
   }
@@ -164,7 +165,10 @@ final class FieldExpiryCommands {
     if (HashFields.expireAtMillis(stored) == Entry.NO_EXPIRY || edits.puts(field)) {
       return NO_EXPIRY;
     }
-    edits.put(field, HashFields.encode(HashFields.value(stored)), Increment.rewriting(stored));
+    edits.put(
+        field,
+        WorkMemory.rewritten(HashFields.encode(HashFields.value(stored))),
+        Increment.rewriting(stored));
     return DONE;
   }
 

@@ -9,6 +9,7 @@ import dev.rondo.storage.entry.HashFields;
 import dev.rondo.storage.entry.LiveFields;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.entry.WorkMemory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * without fields. The arrays that it returns must not be changed.
  */
 final class Hash {
+  /** The most expired fields that one write removes, so that it always fits the memory. */
+  static final int MAX_REMOVED_FIELDS = 10_000;
+
   private final @Nullable MapElements elements;
   private final long nowMillis;
   private @Nullable LiveFields live;
@@ -50,6 +54,12 @@ final class Hash {
   byte @Nullable [] stored(byte[] field) {
     byte[] stored = elements == null ? null : elements.get(field);
     return stored == null || isExpired(stored) ? null : stored;
+  }
+
+  /** As {@link #stored}, for work that keeps the value, or writes it again. */
+  byte @Nullable [] kept(byte[] field) {
+    byte[] stored = stored(field);
+    return stored == null ? null : WorkMemory.kept(stored);
   }
 
   /** The i-th field. */
@@ -90,8 +100,9 @@ final class Hash {
   ElementEdits edits() {
     ElementEdits edits = new ElementEdits();
     if (elements != null && hasExpired(elements)) {
-      for (int place : elements.expiredFields(nowMillis)) {
-        edits.remove(elements.key(place));
+      int[] expired = elements.expiredFields(nowMillis);
+      for (int i = 0; i < Math.min(expired.length, MAX_REMOVED_FIELDS); i++) {
+        edits.remove(elements.key(expired[i]));
       }
     }
     return edits;

@@ -12,6 +12,7 @@ import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.KeySpec;
 import dev.rondo.storage.entry.DataType;
+import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -151,10 +152,15 @@ public final class HashCommands {
     return CommandSpec.named(name, arity, CommandGroup.HASH, handler).since("2.0.0");
   }
 
-  /** The update that removes the expired fields of a hash, and leaves other values as they are. */
+  /**
+   * The update that removes expired fields of a hash, and leaves other values as they are. Its
+   * result is whether more may be left.
+   */
   public static Change<Boolean> removeExpiredFields(@Nullable Entry current, long nowMillis) {
-    return current == null || current.type() != DataType.HASH
-        ? Change.keep(true)
-        : Change.edit(true, DataType.HASH, Hash.of(current, nowMillis).edits());
+    if (current == null || current.type() != DataType.HASH) {
+      return Change.keep(false);
+    }
+    ElementEdits edits = Hash.of(current, nowMillis).edits();
+    return Change.edit(edits.size() == Hash.MAX_REMOVED_FIELDS, DataType.HASH, edits);
   }
 }

@@ -8,6 +8,7 @@ import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.ListPositions;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.entry.WorkMemory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -93,19 +94,23 @@ public final class ListItems {
     if (elements != null) {
       elements.requireFitsMemory();
     }
-    return EMPTY.pushing(IntStream.range(0, size()).mapToObj(this::get).toList(), false);
+    return EMPTY.pushing(items(0, size()), false);
   }
 
   /** Edits that create a list of the items in {@code [from, to)}. */
   ElementEdits copying(int from, int to) {
     if (sharing.length > 0) {
-      return EMPTY.pushing(IntStream.range(from, to).mapToObj(this::get).toList(), false);
+      return EMPTY.pushing(items(from, to), false);
     }
     ElementEdits edits = new ElementEdits();
     for (int item = from; item < to; item++) {
-      edits.put(elements().key(item), elements().value(item));
+      edits.put(elements().key(item), WorkMemory.rewritten(elements().value(item)));
     }
     return edits;
+  }
+
+  private List<byte[]> items(int from, int to) {
+    return IntStream.range(from, to).mapToObj(item -> WorkMemory.kept(get(item))).toList();
   }
 
   /** Edits that put values before the first item, or after the last one, one after the other. */
@@ -225,7 +230,7 @@ public final class ListItems {
         edits.put(position, value);
         position = ListPositions.after(position);
       }
-      edits.put(position, get(item));
+      edits.put(position, WorkMemory.rewritten(get(item)));
       position = ListPositions.after(position);
     }
     return edits;

@@ -16,6 +16,7 @@ import dev.rondo.server.redis.syntax.Numbers;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.WorkMemory;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,9 +37,9 @@ public final class ListPops {
   public static Change<List<byte[]>> pop(@Nullable Entry current, boolean left, long count) {
     ListItems list = ListItems.of(current);
     int taken = (int) Math.min(count, list.size());
-    List<byte[]> values = new ArrayList<>(taken);
+    List<byte[]> values = new ArrayList<>();
     for (int i = 0; i < taken; i++) {
-      values.add(list.get(left ? i : list.size() - 1 - i));
+      values.add(WorkMemory.kept(list.get(left ? i : list.size() - 1 - i)));
     }
     int first = left ? 0 : list.size() - taken;
     return Change.edit(values, DataType.LIST, list.removing(first, first + taken))

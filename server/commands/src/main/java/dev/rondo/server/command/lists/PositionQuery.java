@@ -3,6 +3,7 @@ package dev.rondo.server.command.lists;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.server.redis.syntax.Numbers;
+import dev.rondo.storage.entry.WorkMemory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -55,6 +56,7 @@ record PositionQuery(long rank, long count, long maxCompared) {
     for (int i = 0; i < compared && found.size() < most; i++) {
       int item = rank < 0 ? list.size() - 1 - i : i;
       if (Arrays.equals(list.get(item), value) && ++matches >= Math.abs(rank)) {
+        WorkMemory.current().addElements(1, 0);
         found.add(item);
       }
     }

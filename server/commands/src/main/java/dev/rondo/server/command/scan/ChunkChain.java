@@ -104,15 +104,19 @@ public final class ChunkChain {
     new Loop(loop ->
         readChunk.accept(
             next.get(),
-            Completions.then(
-                done,
+            Completions.attempt(
+                Completions.<Boolean>then(
+                    done,
+                    hasMore -> {
+                      if (hasMore) {
+                        loop.next();
+                      } else {
+                        done.success(next.get());
+                      }
+                    }),
                 chunk -> {
                   next.set(chunk.nextCursor());
-                  if (wantsMore.test(chunk) && chunk.nextCursor() != ScanChunk.END) {
-                    loop.next();
-                  } else {
-                    done.success(chunk.nextCursor());
-                  }
+                  return wantsMore.test(chunk) && chunk.nextCursor() != ScanChunk.END;
                 })))
         .next();
   }

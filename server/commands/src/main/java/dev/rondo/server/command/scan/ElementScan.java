@@ -19,6 +19,9 @@ public final class ElementScan {
   /** Collections up to this size are returned in one chunk. */
   static final int MAX_WHOLE = 512;
 
+  /** COUNT is a hint, and a chunk takes memory for each of its elements. */
+  private static final int MAX_COUNT = 1 << 20;
+
   private static final long END = 0;
   private static final long MAX_HASH = 0xFFFF_FFFFL;
 
@@ -78,7 +81,7 @@ public final class ElementScan {
     MapElements.Scanned order = elements.scanned();
     int size = elements.size();
     int from = Long.compareUnsigned(cursor, MAX_HASH) > 0 ? size : order.firstFrom(cursor);
-    int to = from + (int) Math.min(asked.count(), size - from);
+    int to = from + (int) Math.min(Math.min(asked.count(), MAX_COUNT), size - from);
     // elements with the same hash stay together, because a cursor cannot separate them
     while (to > from && to < size && hash(elements, order, to) == hash(elements, order, to - 1)) {
       to++;

@@ -7,6 +7,7 @@ import static dev.rondo.server.command.table.CommandGroup.GENERIC;
 import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.table.CommandSpec;
+import dev.rondo.storage.entry.WorkMemory;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.ScanChunk;
 import java.util.ArrayList;
@@ -60,7 +61,7 @@ public final class ScanCommands {
       call.reply(out -> writeScan(out, ScanChunk.END, List.of()));
       return;
     }
-    Scan scan = new Scan(options);
+    Scan scan = new Scan(options, call.workCharge());
     ChunkChain.read(
         call,
         cursor,
@@ -74,10 +75,12 @@ public final class ScanCommands {
     final int chunkKeys;
     final List<byte[]> found = new ArrayList<>();
     private final ScanOptions options;
+    private final WorkMemory memory;
     private long keysToGo;
     private int sparseChunks;
 
-    Scan(ScanOptions options) {
+    Scan(ScanOptions options, WorkMemory memory) {
+      this.memory = memory;
       this.options = options;
       this.keysToGo = options.count();
       this.chunkKeys = (int) Math.min(options.count(), MAX_CHUNK_KEYS);
@@ -86,7 +89,7 @@ public final class ScanCommands {
     boolean wantsMore(ScanChunk chunk) {
       for (ScanChunk.Row row : chunk.rows()) {
         if (options.shows(row)) {
-          found.add(row.key().bytes());
+          found.add(memory.keep(row.key().bytes()));
         }
       }
       keysToGo -= chunk.rows().size();
@@ -129,7 +132,7 @@ public final class ScanCommands {
         chunk -> {
           for (ScanChunk.Row row : chunk.rows()) {
             if (filter.shows(row)) {
-              found.add(row.key().bytes());
+              found.add(call.workCharge().keep(row.key().bytes()));
             }
           }
           return true;

@@ -76,7 +76,7 @@ final class AlgebraCommands {
     List<Key> sources = call.keys();
     call.transact(
         sources,
-        view -> SetAlgebra.intersection(read(view, sources), most).size(),
+        view -> SetAlgebra.intersect(read(view, sources), most, _ -> {}),
         (size, out) -> out.integer(size));
   }
 

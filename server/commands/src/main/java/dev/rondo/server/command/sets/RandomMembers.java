@@ -4,13 +4,14 @@ import dev.rondo.cluster.data.keyspace.Change;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.RandomElements;
+import dev.rondo.server.command.replies.LazyList;
 import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.server.redis.syntax.Numbers;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
@@ -34,7 +35,7 @@ final class RandomMembers {
     if (call.argumentCount() == 2) {
       call.update(
           call.key(1),
-          (current, _) -> take(current, 1, seed),
+          (current, _) -> take(current, -1, seed),
           (taken, out) -> {
             if (taken.isEmpty()) {
               out.nil();
@@ -55,9 +56,12 @@ final class RandomMembers {
   }
 
   private static Change<List<byte[]>> take(@Nullable Entry current, long count, long seed) {
-    List<byte[]> taken = draw(MemberCommands.membersOrNull(current), count, seed);
+    List<byte[]> taken = new ArrayList<>();
     ElementEdits edits = new ElementEdits();
-    taken.forEach(edits::remove);
+    for (byte[] member : draw(MemberCommands.membersOrNull(current), count, seed)) {
+      taken.add(member);
+      edits.remove(member);
+    }
     return Change.edit(taken, DataType.SET, edits).as(Events.SPOP);
   }
 
@@ -68,7 +72,6 @@ final class RandomMembers {
       call.read(
           call.key(1),
           (entry, out) -> {
-            // A count of -1 allows repetition, which avoids building an array of all indexes.
             List<byte[]> drawn = draw(MemberCommands.membersOrNull(entry), -1, seed);
             if (drawn.isEmpty()) {
               out.nil();
@@ -89,6 +92,7 @@ final class RandomMembers {
         });
   }
 
+  /** The members are read when they are used. A count of -1 is the cheapest way to draw one. */
   private static List<byte[]> draw(@Nullable MapElements members, long count, long seed) {
     if (members == null) {
       return List.of();
@@ -96,6 +100,6 @@ final class RandomMembers {
     int[] places =
         RandomElements.draw(
             count, members.size(), members.weightBytes(), new SplittableRandom(seed));
-    return Arrays.stream(places).mapToObj(members::key).toList();
+    return new LazyList<>(places.length, i -> members.key(places[i]));
   }
 }

@@ -2,16 +2,18 @@ package dev.rondo.server.command.sets;
 
 import dev.rondo.storage.bytes.ShortKeys;
 import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.WorkMemory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
- * Intersection, union and difference. Sets that do not exist are empty. Results are in the order of
- * the members' bytes; the members are those of the sets, not copies. Pure.
+ * Intersection, union and difference. Sets that do not exist are empty. Results are in no
+ * particular order.
  */
 final class SetAlgebra {
   /** An operation over sets. */
@@ -24,13 +26,15 @@ final class SetAlgebra {
 
   /** What is in all sets. */
   static List<byte[]> intersection(List<Optional<MapElements>> sets) {
-    return intersection(sets, Integer.MAX_VALUE);
+    List<byte[]> common = new ArrayList<>();
+    var _ = intersect(sets, Integer.MAX_VALUE, member -> common.add(WorkMemory.kept(member)));
+    return common;
   }
 
-  /** What is in all sets, or the first {@code limit} members of it. */
-  static List<byte[]> intersection(List<Optional<MapElements>> sets, int limit) {
+  /** Passes up to {@code limit} members that are in all sets, and returns their number. */
+  static int intersect(List<Optional<MapElements>> sets, int limit, Consumer<byte[]> common) {
     if (sets.stream().anyMatch(Optional::isEmpty)) {
-      return List.of();
+      return 0;
     }
     List<MapElements> smallestFirst =
         sets.stream()
@@ -39,14 +43,15 @@ final class SetAlgebra {
             .toList();
     MapElements smallest = smallestFirst.getFirst();
     List<MapElements> others = smallestFirst.subList(1, smallestFirst.size());
-    List<byte[]> common = new ArrayList<>();
-    for (int i = 0; i < smallest.size() && common.size() < limit; i++) {
+    int found = 0;
+    for (int i = 0; i < smallest.size() && found < limit; i++) {
       byte[] member = smallest.key(i);
       if (areAll(true, others, member)) {
-        common.add(member);
+        common.accept(member);
+        found++;
       }
     }
-    return Collections.unmodifiableList(common);
+    return found;
   }
 
   /** Whether all sets contain a member, or, if not {@code containing}, all lack it. */
@@ -66,7 +71,10 @@ final class SetAlgebra {
         .flatMap(Optional::stream)
         .forEach(set -> {
           for (int i = 0; i < set.size(); i++) {
-            all.add(set.key(i));
+            byte[] member = set.key(i);
+            if (all.add(member)) {
+              WorkMemory.kept(member);
+            }
           }
         });
     return List.copyOf(all);
@@ -83,7 +91,7 @@ final class SetAlgebra {
     for (int i = 0; i < first.size(); i++) {
       byte[] member = first.key(i);
       if (areAll(false, others, member)) {
-        left.add(member);
+        left.add(WorkMemory.kept(member));
       }
     }
     return Collections.unmodifiableList(left);

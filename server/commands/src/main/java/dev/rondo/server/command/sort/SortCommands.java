@@ -13,6 +13,7 @@ import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.WorkCharge;
 import dev.rondo.server.command.lists.ListItems;
 import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.server.command.table.CommandSpec;
@@ -160,7 +161,9 @@ public final class SortCommands {
               new Step<@Nullable Entry>() {
                 @Override
                 public void success(@Nullable Entry entry) {
-                  attempt(() -> sortWith(Sorting.keys(query, database, entry)));
+                  attempt(() ->
+                      sortWith(
+                          WorkCharge.during(call, () -> Sorting.keys(query, database, entry))));
                 }
               });
     }
@@ -180,7 +183,7 @@ public final class SortCommands {
             @Override
             public void success(Optional<List<Optional<byte[]>>> sorted) {
               if (sorted.isPresent()) {
-                call.reply(out -> write(sorted.get(), out));
+                call.answering(Run.this::write).success(sorted.get());
               } else {
                 attempt(Run.this::again);
               }

@@ -8,6 +8,7 @@ import dev.rondo.server.redis.syntax.Numbers;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.WorkMemory;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Sorts the items of one key for a query, reading other keys through a transaction. */
 final class Sorting {
+  /** A key of a pattern is in two sets, and has a row and a lock in the transaction. */
+  private static final int ELEMENTS_PER_KEY = 4;
+
   /** A value to sort by, and the item it belongs to. */
   @SuppressWarnings("ArrayRecordComponent") // compared by the comparators below only
   private record Weighted(byte[] item, double number, byte @Nullable [] text) {}
@@ -68,19 +72,19 @@ final class Sorting {
       case LIST -> {
         ListItems list = ListItems.of(entry);
         for (int i = 0; i < list.size(); i++) {
-          items.add(list.get(i));
+          items.add(WorkMemory.kept(list.get(i)));
         }
       }
       case SET -> {
         MapElements set = (MapElements) entry.shownElements();
         for (int i = 0; i < set.size(); i++) {
-          items.add(set.key(i));
+          items.add(WorkMemory.kept(set.key(i)));
         }
       }
       case SORTED_SET -> {
         SortedSet set = SortedSet.of(entry);
         for (int i = 0; i < set.size(); i++) {
-          items.add(set.member(i));
+          items.add(WorkMemory.kept(set.member(i)));
         }
       }
       default -> throw CommandException.wrongType();
@@ -91,11 +95,12 @@ final class Sorting {
   /** The keys that must be read to sort an entry. */
   static Set<Key> keys(SortQuery query, int database, @Nullable Entry entry) {
     Set<Key> keys = new LinkedHashSet<>();
-    for (byte[] item : items(entry)) {
+    boolean namesKeys = query.patterns().stream().anyMatch(SortPattern::hasStar);
+    for (byte[] item : namesKeys ? items(entry) : List.<byte[]>of()) {
       for (SortPattern pattern : query.patterns()) {
         Key key = pattern.key(database, item);
-        if (key != null) {
-          keys.add(key);
+        if (key != null && keys.add(key)) {
+          WorkMemory.current().addElements(ELEMENTS_PER_KEY, key.bytes().length);
         }
       }
     }
@@ -149,7 +154,9 @@ final class Sorting {
 
   private byte @Nullable [] value(SortPattern pattern, byte[] item) {
     Key key = pattern.key(database, item);
-    return pattern.value(item, key == null ? null : view.lookUp(key), view.nowMillis());
+    byte[] value = pattern.value(item, key == null ? null : view.lookUp(key), view.nowMillis());
+    WorkMemory.current().addElements(1, value == null ? 0 : value.length);
+    return value;
   }
 
   private List<byte[]> limited(List<byte[]> items) {

@@ -7,6 +7,7 @@ import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.sortedsets.CombineOptions.Kind;
 import dev.rondo.server.redis.syntax.Arguments;
+import dev.rondo.storage.entry.WorkMemory;
 import dev.rondo.storage.key.Key;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.TreeMap;
+import java.util.function.ObjDoubleConsumer;
 import java.util.stream.IntStream;
 
 /** Commands that make one sorted set of several: unions, intersections, differences. */
@@ -73,7 +75,7 @@ final class CombineCommands {
           List<ScoreSource> sources = sources(view, keys);
           CombineOptions options =
               CombineOptions.parse(call.arguments(), 2, keys.size(), Kind.COUNT);
-          return intersection(sources, options).size();
+          return intersect(sources, options, (_, _) -> {});
         };
     call.transact(keys, work, (count, out) -> out.integer(count));
   }
@@ -112,10 +114,10 @@ final class CombineCommands {
     for (ScoreSource source : smallestFirst(sources)) {
       for (int place = 0; place < source.size(); place++) {
         double score = options.weighted(source.position(), source.score(place));
-        scores.merge(
-            source.member(place),
-            score,
-            (one, other) -> options.aggregate().applyAsDouble(one, other));
+        byte[] member = source.member(place);
+        int known = scores.size();
+        scores.merge(member, score, options.aggregate()::applyAsDouble);
+        WorkMemory.current().addElements(scores.size() - known, member.length);
       }
     }
     List<ScoredMember> members = new ArrayList<>(scores.size());
@@ -124,18 +126,31 @@ final class CombineCommands {
   }
 
   static List<ScoredMember> intersection(List<ScoreSource> sources, CombineOptions options) {
+    List<ScoredMember> members = new ArrayList<>();
+    var _ =
+        intersect(
+            sources,
+            options,
+            (member, score) -> members.add(new ScoredMember(WorkMemory.kept(member), score)));
+    return members;
+  }
+
+  /** Passes the members that are in all sources, and returns their number. */
+  private static int intersect(
+      List<ScoreSource> sources, CombineOptions options, ObjDoubleConsumer<byte[]> common) {
     List<ScoreSource> ordered = smallestFirst(sources);
     ScoreSource smallest = ordered.getFirst();
     long most = options.limit() == 0 ? Long.MAX_VALUE : options.limit();
-    List<ScoredMember> members = new ArrayList<>();
-    for (int place = 0; place < smallest.size() && members.size() < most; place++) {
+    int found = 0;
+    for (int place = 0; place < smallest.size() && found < most; place++) {
       byte[] member = smallest.member(place);
       OptionalDouble score = scoreInAll(member, ordered, options);
       if (score.isPresent()) {
-        members.add(new ScoredMember(member, score.getAsDouble()));
+        common.accept(member, score.getAsDouble());
+        found++;
       }
     }
-    return members;
+    return found;
   }
 
   private static OptionalDouble scoreInAll(
@@ -160,7 +175,7 @@ final class CombineCommands {
     for (int place = 0; place < first.size(); place++) {
       byte[] member = first.member(place);
       if (others.stream().noneMatch(other -> other.contains(member))) {
-        members.add(new ScoredMember(member, first.score(place)));
+        members.add(new ScoredMember(WorkMemory.kept(member), first.score(place)));
       }
     }
     return members;

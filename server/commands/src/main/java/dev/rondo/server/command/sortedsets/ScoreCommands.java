@@ -8,6 +8,7 @@ import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Handler;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.RandomElements;
+import dev.rondo.server.command.replies.LazyList;
 import dev.rondo.server.command.scan.ElementScan;
 import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.server.redis.syntax.Numbers;
@@ -16,7 +17,6 @@ import dev.rondo.storage.entry.ElementEdits;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.Scores;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
@@ -149,11 +149,9 @@ final class ScoreCommands {
         call.key(1),
         (entry, out) -> {
           SortedSet set = SortedSet.of(entry);
-          List<ScoredMember> drawn =
-              Arrays.stream(RandomElements.draw(count, set.size(), set.weightBytes(), draws))
-                  .mapToObj(set::scored)
-                  .toList();
-          ScoredReplies.write(drawn, withScores, out);
+          int[] ranks = RandomElements.draw(count, set.size(), set.weightBytes(), draws);
+          ScoredReplies.write(
+              new LazyList<>(ranks.length, i -> set.scored(ranks[i])), withScores, out);
         });
   }
 

@@ -12,6 +12,7 @@ import dev.rondo.server.redis.syntax.Arguments;
 import dev.rondo.server.redis.syntax.Numbers;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.WorkMemory;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,9 +32,10 @@ public final class SortedSetPops {
       @Nullable Entry current, boolean lowest, long count) {
     SortedSet set = SortedSet.of(current);
     RankSpan span = new RankSpan(0, set.size()).limited(!lowest, 0, count);
-    List<ScoredMember> taken = new ArrayList<>(span.length());
+    List<ScoredMember> taken = new ArrayList<>();
     for (int i = 0; i < span.length(); i++) {
       taken.add(set.scored(lowest ? span.from() + i : span.toExclusive() - 1 - i));
+      WorkMemory.current().addElements(1, taken.getLast().member().length);
     }
     return Change.edit(taken, DataType.SORTED_SET, set.removing(span))
         .as(lowest ? Events.ZPOPMIN : Events.ZPOPMAX);

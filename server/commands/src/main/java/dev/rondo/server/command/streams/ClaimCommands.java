@@ -69,7 +69,7 @@ final class ClaimCommands {
         }
       } else if (before == null ? options.force() : options.claims(before, nowMillis)) {
         pending.deliver(id, options.claimed(before, consumer, nowMillis));
-        claimed.add(entry);
+        claimed.add(entry.kept());
       }
     }
     pending.seen(consumer, !claimed.isEmpty(), nowMillis);
@@ -151,7 +151,7 @@ final class ClaimCommands {
           || nowMillis - before.deliveredMillis() >= sweep.minIdleMillis()) {
         long deliveries = before.deliveries() + (sweep.justId() ? 0 : 1);
         changes.deliver(pending.id(), new StreamDelivery(nowMillis, deliveries, consumer));
-        claimed.add(entry);
+        claimed.add(entry.kept());
       }
     }
     changes.seen(consumer, !claimed.isEmpty(), nowMillis);

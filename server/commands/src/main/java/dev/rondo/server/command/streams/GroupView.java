@@ -3,6 +3,7 @@ package dev.rondo.server.command.streams;
 import dev.rondo.server.command.streams.StreamView.Span;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.entry.WorkMemory;
 import dev.rondo.storage.stream.StreamConsumer;
 import dev.rondo.storage.stream.StreamDelivery;
 import dev.rondo.storage.stream.StreamGroup;
@@ -74,7 +75,9 @@ final class GroupView {
 
   /** The pending entries that were delivered at or before a time, the earliest first. */
   List<Pending> deliveredBy(long millis) {
-    return Arrays.stream(elements.mayBeDeliveredBy(pending.from(), pending.to(), millis))
+    int[] places = elements.mayBeDeliveredBy(pending.from(), pending.to(), millis);
+    WorkMemory.current().addElements(places.length, 0);
+    return Arrays.stream(places)
         .mapToObj(place -> pending(place - pending.from()))
         .filter(entry -> entry.delivery().deliveredMillis() <= millis)
         .sorted(Comparator.comparingLong(entry -> entry.delivery().deliveredMillis()))
@@ -111,6 +114,7 @@ final class GroupView {
 
   /** All consumers in the order of their names. */
   List<Consumer> consumers() {
+    WorkMemory.current().addElements(consumers.size(), 0);
     List<Consumer> all = new ArrayList<>(consumers.size());
     for (int place = consumers.from(); place < consumers.to(); place++) {
       all.add(
@@ -168,6 +172,7 @@ final class GroupView {
       if (delivery != null
           && (owner == null || Arrays.equals(delivery.consumer(), owner))
           && wanted.test(delivery)) {
+        WorkMemory.current().addElements(1, delivery.consumer().length);
         found.add(new Pending(id, delivery));
       }
     }
@@ -177,6 +182,7 @@ final class GroupView {
   /** The ids of all entries stored under a consumer, including those that another one owns. */
   List<StreamId> storedUnder(byte[] consumer) {
     Span span = ownedSpan(consumer);
+    WorkMemory.current().addElements(span.size(), 0);
     List<StreamId> ids = new ArrayList<>(span.size());
     for (int place = span.from(); place < span.to(); place++) {
       ids.add(StreamKeys.id(elements.key(place)));

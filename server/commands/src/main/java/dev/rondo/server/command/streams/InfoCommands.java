@@ -119,7 +119,7 @@ final class InfoCommands {
     out.map(9);
     writeMetadata(stream, out);
     out.bulk("entries");
-    StreamEntry.writeAll(stream.range(StreamId.MIN, StreamId.MAX, count, false), out);
+    StreamEntry.writeAll(stream.lazyRange(StreamId.MIN, StreamId.MAX, count, false), out);
     out.bulk("groups");
     List<GroupView> groups = stream.groups();
     out.array(groups.size());

@@ -196,7 +196,7 @@ final class ReadCommands {
           changes.deliver(
               pending.id(), new StreamDelivery(nowMillis, deliveries, reader.consumer()));
         }
-        entries.add(entry == null ? new StreamEntry(pending.id(), null) : entry);
+        entries.add(entry == null ? new StreamEntry(pending.id(), null) : entry.kept());
       }
       changes.seen(reader.consumer(), false, nowMillis);
       return edits.change(Optional.of(ReadEntry.of(entries)));
@@ -245,7 +245,8 @@ final class ReadCommands {
         StreamEntry entry = stream.find(idle.get(i).id());
         StreamDelivery before = idle.get(i).delivery();
         if (entry != null) {
-          claimed.add(new ReadEntry(entry, idleMillis(before, nowMillis), before.deliveries()));
+          claimed.add(
+              new ReadEntry(entry.kept(), idleMillis(before, nowMillis), before.deliveries()));
           changes.deliver(
               entry.id(),
               new StreamDelivery(nowMillis, before.deliveries() + 1, reader.consumer()));

@@ -10,7 +10,6 @@ import dev.rondo.storage.stream.StreamDelivery;
 import dev.rondo.storage.stream.StreamFields;
 import dev.rondo.storage.stream.StreamId;
 import dev.rondo.storage.stream.StreamKeys;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,11 +37,13 @@ public final class StreamDump {
   }
 
   private static StreamValue.Group group(GroupView group) {
-    List<Map.Entry<StreamId, StreamDelivery>> pending = new ArrayList<>(group.pendingCount());
-    for (int i = 0; i < group.pendingCount(); i++) {
-      Pending each = group.pending(i);
-      pending.add(Map.entry(each.id(), each.delivery()));
-    }
+    List<Map.Entry<StreamId, StreamDelivery>> pending =
+        new LazyList<>(
+            group.pendingCount(),
+            i -> {
+              Pending each = group.pending(i);
+              return Map.entry(each.id(), each.delivery());
+            });
     return new StreamValue.Group(
         group.name(),
         group.state(),

@@ -1,6 +1,7 @@
 package dev.rondo.server.command.streams;
 
 import dev.rondo.resp.ReplyWriter;
+import dev.rondo.storage.entry.WorkMemory;
 import dev.rondo.storage.stream.StreamFields;
 import dev.rondo.storage.stream.StreamId;
 import java.util.List;
@@ -13,6 +14,12 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record StreamEntry(StreamId id, byte @Nullable [] stored) {
+  /** Counts this entry as {@link WorkMemory}, and returns it. */
+  StreamEntry kept() {
+    WorkMemory.current().addElements(1, stored == null ? 0 : stored.length);
+    return this;
+  }
+
   /** Writes {@code [id, [field, value, ...]]}. */
   void write(ReplyWriter out) {
     out.array(2);

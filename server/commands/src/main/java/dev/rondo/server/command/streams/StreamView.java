@@ -6,6 +6,7 @@ import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
 import dev.rondo.storage.entry.SingleElement;
+import dev.rondo.storage.entry.WorkMemory;
 import dev.rondo.storage.stream.StreamGroup;
 import dev.rondo.storage.stream.StreamId;
 import dev.rondo.storage.stream.StreamKeys;
@@ -107,7 +108,11 @@ final class StreamView {
    * @param count the maximum number of entries, taken from the end if reversed; 0 for all
    */
   List<StreamEntry> range(StreamId from, StreamId to, long count, boolean reversed) {
-    return new ArrayList<>(lazyRange(from, to, count, reversed));
+    List<StreamEntry> entries = new ArrayList<>();
+    for (StreamEntry entry : lazyRange(from, to, count, reversed)) {
+      entries.add(entry.kept());
+    }
+    return entries;
   }
 
   /** As {@link #range}; usable only as long as the stream is. */
@@ -164,7 +169,7 @@ final class StreamView {
           List.of(StreamKeys.consumers(name), StreamKeys.owned(name), StreamKeys.pending(name))) {
         Span span = Span.of(elements, prefix);
         for (int place = span.from(); place < span.to(); place++) {
-          keys.add(elements.key(place));
+          keys.add(WorkMemory.kept(elements.key(place)));
         }
       }
     }

@@ -7,6 +7,7 @@ import dev.rondo.server.command.Invocation;
 import dev.rondo.server.command.replies.Reply;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.WorkMemory;
 import dev.rondo.storage.key.Key;
 import java.util.List;
 
@@ -37,6 +38,7 @@ final class LcsCommand {
     if (entry != null && entry.type() != DataType.STRING) {
       throw CommandException.refusal("ERR The specified keys must contain string values");
     }
+    WorkMemory.current().addValue(Strings.lengthOf(entry));
     return Strings.valueOrEmpty(entry);
   }
 

@@ -7,6 +7,7 @@ import dev.rondo.server.command.Invocation;
 import dev.rondo.server.redis.syntax.Numbers;
 import dev.rondo.storage.entry.DataType;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.WorkMemory;
 import dev.rondo.storage.key.Key;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,19 +20,17 @@ final class MultiKeyCommands {
   static void mget(Invocation call) {
     List<Key> keys = call.keys();
     call.transact(
-        keys, view -> values(call, view, keys), (values, out) -> writeValues(call, values, out));
+        keys, view -> values(view, keys), (values, out) -> writeValues(call, values, out));
   }
 
-  private static byte[] @Nullable [] values(
-      Invocation call, Transaction.View view, List<Key> keys) {
+  private static byte[] @Nullable [] values(Transaction.View view, List<Key> keys) {
     byte[] @Nullable [] values = new byte[keys.size()][];
-    try (LoadedValues loaded = new LoadedValues(call)) {
-      for (int i = 0; i < values.length; i++) {
-        Entry entry = view.lookUp(keys.get(i));
-        if (entry != null && entry.type() == DataType.STRING) {
-          loaded.add(entry.stringLength());
-          values[i] = entry.stringValue();
-        }
+    WorkMemory memory = WorkMemory.current();
+    for (int i = 0; i < values.length; i++) {
+      Entry entry = view.lookUp(keys.get(i));
+      if (entry != null && entry.type() == DataType.STRING) {
+        memory.addValue(entry.stringLength());
+        values[i] = entry.stringValue();
       }
     }
     return values;

@@ -4,9 +4,11 @@ import dev.rondo.cluster.data.keyspace.Change;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Events;
 import dev.rondo.server.command.Invocation;
+import dev.rondo.server.command.WorkCharge;
 import dev.rondo.server.redis.syntax.Numbers;
 import dev.rondo.server.redis.syntax.Ranges;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.WorkMemory;
 import org.jspecify.annotations.Nullable;
 
 /** Parts of a string: APPEND, GETRANGE and its old name SUBSTR, SETRANGE, STRLEN. */
@@ -30,12 +32,13 @@ final class SubstringCommands {
         call.key(1),
         (entry, out) -> {
           Ranges.Span span = Ranges.clamp(start, end, Strings.lengthOf(entry));
-          byte[] range;
-          try (LoadedValues loaded = new LoadedValues(call)) {
-            loaded.add(span.toExclusive() - span.from());
-            range = Strings.range(entry, span.from(), span.toExclusive());
-          }
-          out.bulk(range);
+          out.bulk(
+              WorkCharge.during(
+                  call,
+                  () -> {
+                    WorkMemory.current().addValue(span.toExclusive() - span.from());
+                    return Strings.range(entry, span.from(), span.toExclusive());
+                  }));
         });
   }
 

@@ -13,6 +13,7 @@ import dev.rondo.resp.ReplyWriter;
 import dev.rondo.server.acl.AccessLog.Context;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.PostponedLines;
+import dev.rondo.server.command.WorkCharge;
 import dev.rondo.server.command.access.AccessControl;
 import dev.rondo.server.command.access.Denial;
 import dev.rondo.server.command.dispatch.CommandContext;
@@ -26,6 +27,7 @@ import dev.rondo.server.command.table.CommandGroup;
 import dev.rondo.server.command.table.CommandSpec;
 import dev.rondo.server.command.table.CommandTable;
 import dev.rondo.server.session.Charge;
+import dev.rondo.server.session.ClientConnection;
 import dev.rondo.server.session.Session;
 import dev.rondo.server.session.WatchedKeys;
 import dev.rondo.storage.Completion;
@@ -423,8 +425,11 @@ public final class QueuedTransaction {
 
     private final PostponedLines lines = new PostponedLines();
 
-    /** The charge of the replies, until the client's connection takes them. */
+    /** The charge of the edits, and of the replies until the client's connection takes them. */
     private final Charge charge;
+
+    private long editBytes;
+    private long heldEditBytes;
 
     private @Nullable Amendments amendments;
 
@@ -529,6 +534,7 @@ public final class QueuedTransaction {
 
         TransactionKeyspace inside =
             new TransactionKeyspace(view, keyspace.replicas(), this::defer, lines::add);
+        inside.heldBytes(charge.bytes());
         Denial denial = queued.denial();
         if (queued.publishes()) {
           int index = lengths.size();
@@ -547,6 +553,7 @@ public final class QueuedTransaction {
         if (queued.isTransactional()) {
           inside.throwIfAborted();
         }
+        holdEdits(inside.editBytes());
         if (isRetry && inside.hasFailed()) {
           throw RetryGuard.mayHaveBeenApplied(); // the command may have succeeded the first time
         }
@@ -556,6 +563,22 @@ public final class QueuedTransaction {
         lengths.add(buffer.readableBytes() - before);
       }
       return new Replies(buffer, lengths);
+    }
+
+    /** As for a single command, a few edits need not be counted. */
+    private void holdEdits(long bytes) {
+      editBytes += bytes;
+      long missing = editBytes - heldEditBytes;
+      if (missing > WorkCharge.UNCOUNTED_BYTES) {
+        if (!charge.tryReserve(missing)) {
+          ClientConnection connection = session.connection();
+          throw CommandException.limit(
+              connection
+                  .memory()
+                  .refusalOfRequest(connection.requestBytes() + charge.bytes() + missing));
+        }
+        heldEditBytes = editBytes;
+      }
     }
 
     /** A restarted run covers the commands that an earlier one has reported. */
@@ -619,6 +642,9 @@ public final class QueuedTransaction {
     }
 
     private void release() {
+      charge.release(heldEditBytes);
+      heldEditBytes = 0;
+      editBytes = 0;
       ReplyBuffer buffer = written;
       if (buffer != null) {
         buffer.release();

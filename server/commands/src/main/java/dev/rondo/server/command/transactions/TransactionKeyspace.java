@@ -33,6 +33,8 @@ public final class TransactionKeyspace implements Keyspace, EnclosingTransaction
   private final ObjLongConsumer<Runnable> afterCommit;
   private final ObjLongConsumer<Runnable> whenItCounts;
   private @Nullable RuntimeException abortCause;
+  private long heldBytes;
+  private long editBytes;
   private boolean hasFailed;
   private boolean hasReported;
   private @Nullable Supplier<IntConsumer> amendment;
@@ -63,6 +65,25 @@ public final class TransactionKeyspace implements Keyspace, EnclosingTransaction
     if (!isAsInRedis && abortCause == null) {
       abortCause = cause instanceof RuntimeException e ? e : new IllegalStateException(cause);
     }
+  }
+
+  @Override
+  public void edited(long bytes) {
+    editBytes = bytes;
+  }
+
+  void heldBytes(long bytes) {
+    heldBytes = bytes;
+  }
+
+  @Override
+  public long heldBytes() {
+    return heldBytes;
+  }
+
+  /** What the edits of the last command hold. */
+  long editBytes() {
+    return editBytes;
   }
 
   /** Whether a command has replied with an error. */

@@ -85,6 +85,12 @@ final class FlowControl {
   /** Whether {@link #checkStream} will be called. */
   private boolean watchesStream;
 
+  /** Whether a reply in parts will be continued after a wait for memory. */
+  private boolean awaitsRoom;
+
+  /** The number of these waits since the last part. */
+  private int roomChecks;
+
   private boolean isClosed;
 
   /**
@@ -200,17 +206,44 @@ final class FlowControl {
     return replies.isStreaming() && sender.unsentBytes() + replies.readableBytes() > 0;
   }
 
-  /** Continues a reply in parts if the channel has taken the earlier ones. */
+  /** Continues a reply in parts if the channel has taken the earlier ones, and there is room. */
   void continueStream() {
     if (!replies.isStreaming()) {
       return;
     }
-    if (!isStreamDelayed()) {
+    if (isStreamDelayed()) {
+      watchStream();
+    } else if (roomChecks < MAX_CHECKS && othersFillMemory()) {
+      awaitRoomForStream();
+    } else {
+      roomChecks = 0;
       replies.requestPart();
-    } else if (!watchesStream) {
+    }
+  }
+
+  private void watchStream() {
+    if (!watchesStream) {
       watchesStream = true;
       long taken = takenBytes();
       schedule(() -> checkStream(taken), TimeUnit.SECONDS.toMillis(MAX_STREAM_PAUSE_SECONDS));
+    }
+  }
+
+  /**
+   * A reply that has begun cannot become an error, so it waits until others free memory. It gets a
+   * part after {@link #MAX_CHECKS} nevertheless, because they may never do so.
+   */
+  private void awaitRoomForStream() {
+    if (!awaitsRoom && !isClosed) {
+      awaitsRoom = true;
+      context.disconnectLargest();
+      schedule(
+          () -> {
+            awaitsRoom = false;
+            roomChecks++;
+            continueStream();
+          },
+          CHECK_MILLIS);
     }
   }
 
@@ -305,14 +338,18 @@ final class FlowControl {
   /** To be called when the socket did not accept everything. */
   void repliesWait() {
     closeIfNoMemoryIsLeft();
+    if (othersFillMemory()) {
+      context.disconnectLargest();
+    }
+  }
+
+  private boolean othersFillMemory() {
     long ownBytes =
         sender.heapBytes()
             + replies.heldBytes()
             + received.readableBytes()
             + requests.charge().bytes();
-    if (context.clientMemory().isFullWithout(ownBytes)) {
-      context.disconnectLargest();
-    }
+    return context.clientMemory().isFullWithout(ownBytes);
   }
 
   private void closeIfNoMemoryIsLeft() {

@@ -59,9 +59,12 @@ public final class ExpiredFields {
     }
     CompletableFuture<Boolean> ended = new CompletableFuture<>();
     var _ =
-        ended.whenComplete((_, failure) -> {
+        ended.whenComplete((hasMore, failure) -> {
           writes.release();
           if (failure == null) {
+            if (hasMore) {
+              waiting.offer(key);
+            }
             removeNext();
           } else {
             LOG.debug("the expired fields of a hash stay for now", failure);

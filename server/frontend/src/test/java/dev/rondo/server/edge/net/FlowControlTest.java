@@ -124,6 +124,29 @@ final class FlowControlTest {
   }
 
   @Test
+  void replyInPartsWaitsWhileOthersFillTheMemory() {
+    net.close();
+    net = new NetFixture(Long.MAX_VALUE, 4 << 20);
+    SlowSocket socket = new SlowSocket(4096);
+    NetFixture.Client client = net.connect(socket);
+    client.send("LONG -1");
+    pass(client, 0);
+
+    assertThat(net.sessions.memory().holdRead(5 << 20)).isTrue();
+    for (int i = 0; i < 100; i++) {
+      socket.clientReads(4096);
+      pass(client, 0);
+    }
+    assertThat(client.isOpen()).isTrue();
+    long sentBytes = net.sessions.all().iterator().next().activity().outputBytes();
+
+    assertThat(net.sessions.memory().holdRead(-(5 << 20))).isTrue();
+    pass(client, 1);
+    assertThat(net.sessions.all().iterator().next().activity().outputBytes())
+        .isGreaterThan(sentBytes);
+  }
+
+  @Test
   void failureInTheMiddleOfAReplyClosesTheConnection() {
     NetFixture.Client client = net.connect();
     client.send("LONG 0");

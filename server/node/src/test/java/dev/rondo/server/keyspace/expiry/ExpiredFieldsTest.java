@@ -22,4 +22,18 @@ class ExpiredFieldsTest {
       assertThat(node.send("HKEYS h7")).contains("stays").doesNotContain("ends");
     }
   }
+
+  @Test
+  void veryManyExpiredFieldsAreRemovedInSeveralWritesAndCountedOnce(@TempDir Path directory)
+      throws IOException {
+    try (LocalNode node = new LocalNode(directory).start()) {
+      String set = "for i = 1, 25000 do redis.call('hsetex', 'h', 'px', 50, 'fields', 1, i, i) end";
+      node.send("HSET h stays 1");
+      node.send("EVAL \"" + set + "\" 1 h");
+      LocalNode.await()
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> node.send("INFO stats").contains("expired_subkeys:25000\n"));
+      assertThat(node.send("HLEN h")).contains(":1");
+    }
+  }
 }
