@@ -28,6 +28,8 @@ final class JvmOptions {
   /** With up to this many CPUs, the optimizing compiler has a single thread. */
   private static final int FEW_CPUS = 3;
 
+  private static final int LAST_KNOWN_JAVA = 26;
+
   private JvmOptions() {}
 
   static List<String> of(MemoryPlan plan, JvmFeatures java) {
@@ -67,6 +69,15 @@ final class JvmOptions {
     options.add("--enable-native-access=ALL-UNNAMED");
     options.add("--sun-misc-unsafe-memory-access=allow");
     return options;
+  }
+
+  /** The compiler's options for a node without a cluster. */
+  static List<String> ofSingleNode() {
+    // The method profiles in the class archive are those of a member. Code that is compiled from
+    // them costs a single node up to a quarter more CPU time. Later JVMs may not know the option.
+    return Runtime.version().feature() <= LAST_KNOWN_JAVA
+        ? List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining")
+        : List.of();
   }
 
   /**

@@ -54,9 +54,8 @@ final class JvmOptionsCommand implements Callable<Integer> {
       // of Rondo's pools and budgets count the same CPUs.
       options.add("-XX:ActiveProcessorCount=" + java.cpus());
     }
-    if (ClusterSettings.isCluster(config)) {
-      options.addAll(JvmOptions.ofMember(java));
-    }
+    options.addAll(
+        ClusterSettings.isCluster(config) ? JvmOptions.ofMember(java) : JvmOptions.ofSingleNode());
     Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
     TemporaryDirectory.option(temporary, config.get(StorageSettings.DIR)).ifPresent(options::add);
     if (ServerCommand.needsBackground(config, Systemd.of(config, environment))) {

@@ -1,6 +1,7 @@
 package dev.rondo.server.tools.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.rondo.server.config.MemoryPlan;
 import java.util.Map;
@@ -10,6 +11,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class JvmOptionsTest {
   private static final MemoryPlan PLAN = MemoryPlan.of(4L << 30);
+
+  @Test
+  void aSingleNodeIsNotCompiledFromTheProfilesOfAMember() {
+    assumeTrue(Runtime.version().feature() <= 26);
+    assertThat(JvmOptions.ofSingleNode()).endsWith("-XX:-AOTReplayTraining");
+  }
 
   @Test
   void membersInlineLessOnlyOnFewCpus() {
