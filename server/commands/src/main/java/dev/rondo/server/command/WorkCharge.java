@@ -6,6 +6,7 @@ import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.server.command.dispatch.RequestCost;
 import dev.rondo.server.session.Charge;
 import dev.rondo.server.session.ClientMemory;
+import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.WorkMemory;
 import java.lang.ScopedValue.CallableOp;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,9 @@ public final class WorkCharge implements WorkMemory {
   /** An edit's bytes are in the edit, in the delta, and in two trees, or an old and a new page. */
   private static final long EDIT_COPIES = 4;
 
+  private static final int FEW_ARGUMENTS = 32;
+  private static final long SMALL_BYTES = 8 << 10;
+
   private final Invocation call;
   private long resultBytes;
   private long editBytes;
@@ -54,7 +58,18 @@ public final class WorkCharge implements WorkMemory {
   /** The update with its memory charged. */
   public <T extends @Nullable Object> Update<T> charging(Update<T> update) {
     return Update.describedAs(
-        update, (current, nowMillis) -> run(() -> update.apply(current, nowMillis)));
+        update,
+        (current, nowMillis) ->
+            isSmall(current)
+                ? update.apply(current, nowMillis)
+                : run(() -> update.apply(current, nowMillis)));
+  }
+
+  /** Whether a short request meets a small value, as for a session. It need not be counted. */
+  private boolean isSmall(@Nullable Entry current) {
+    return call.argumentCount() <= FEW_ARGUMENTS
+        && call.requestBytes() <= SMALL_BYTES
+        && (current == null || current.elements().weightBytes() <= SMALL_BYTES);
   }
 
   /** The transaction with its memory charged. */
@@ -75,7 +90,7 @@ public final class WorkCharge implements WorkMemory {
   /** Work may run again, and then the result of the earlier run is garbage. */
   private <T extends @Nullable Object> T run(CallableOp<T, RuntimeException> work) {
     if (charge != null) {
-      release();
+      release(charge);
     }
     resultBytes = 0;
     editBytes = 0;
@@ -141,13 +156,13 @@ public final class WorkCharge implements WorkMemory {
   /** Releases the charge. Work that still runs fails when it needs more. */
   synchronized void end() {
     isEnded = true;
-    release();
+    if (charge != null) {
+      charge.close();
+    }
   }
 
-  private synchronized void release() {
-    if (charge != null) {
-      charge.release(charge.bytes());
-    }
+  private synchronized void release(Charge held) {
+    held.release(held.bytes());
   }
 
   private boolean isInCluster() {
