@@ -1,8 +1,10 @@
 package dev.rondo.server.benchmark;
 
+import dev.rondo.server.tools.bench.Bench;
 import dev.rondo.server.tools.bench.IntervalStats;
 import dev.rondo.server.tools.bench.Workload;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -11,7 +13,7 @@ import picocli.CommandLine.Option;
     name = "mix",
     description =
         "The default workload of rondo bench on three nodes, with plain and with cluster"
-            + " clients, and on Redis with two replicas. Takes about ten minutes.")
+            + " clients, on Redis with two replicas, and on Redis Cluster with three such masters and WAIT 1 after each write. Takes about 15 minutes.")
 final class MixBenchmark extends Benchmark {
   private static final int MAX_RATE = 1_000_000;
 
@@ -35,16 +37,21 @@ final class MixBenchmark extends Benchmark {
       description = "The rate rises by so much, until the p99 exceeds 10 ms twice in a row.")
   int step = 10_000;
 
+  /** The side on which WAIT 1 follows each write. */
+  private Servers waiting;
+
   @Override
   void run(Testbed testbed) throws Exception {
     Servers redis = testbed.redis(2);
+    waiting = testbed.redisCluster();
     Servers plain = testbed.cluster(3, List.of("--direct-port", testbed.ports(3)));
     Servers direct = plain.withClusterClients();
     redis.fill(workload(Workload.Mix.STRINGS, sessions));
+    waiting.fill(workload(Workload.Mix.STRINGS, sessions));
     direct.fill(workload(Workload.Mix.STRINGS, sessions));
     measure(direct, rate, warmUp / 2.0);
     measure(plain, rate, warmUp / 2.0);
-    List<Servers> sides = List.of(redis, plain, direct);
+    List<Servers> sides = List.of(redis, waiting, plain, direct);
     Rounds<Servers, Result> runs =
         Rounds.inTurns(rounds, sides, side -> measure(side, rate, seconds));
     Table table =
@@ -53,7 +60,7 @@ final class MixBenchmark extends Benchmark {
                 + " | highest throughput with a p99 of 10 ms");
     for (Servers side : sides) {
       table.row(
-          side,
+          side + (side.equals(waiting) ? " with WAIT" : ""),
           runs.of(side, Result::cpu).text(0),
           runs.ratio(side, redis, Result::cpu).text(2),
           runs.of(side, Result::p50).text(1),
@@ -65,7 +72,13 @@ final class MixBenchmark extends Benchmark {
   }
 
   private Result measure(Servers side, int perSecond, double duration) throws IOException {
-    return side.measure(workload(Workload.Mix.STRINGS, sessions), perSecond, duration);
+    Bench.Load load =
+        Bench.Load.of(
+            Servers.CLIENTS,
+            Servers.CLIENTS,
+            perSecond,
+            Duration.ofMillis(Math.round(1000 * duration)));
+    return side.measure(workload(Workload.Mix.STRINGS, sessions), load, side.equals(waiting));
   }
 
   private int highestRate(Servers side) throws IOException {

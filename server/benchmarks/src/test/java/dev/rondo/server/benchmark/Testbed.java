@@ -58,6 +58,9 @@ final class Testbed implements AutoCloseable {
 
   String javaOptions = System.getenv().getOrDefault("RONDO_JAVA_OPTS", "");
 
+  private static final List<String> REDIS_SETTINGS =
+      List.of("save \"\"", "appendonly yes", "appendfsync everysec", "repl-diskless-sync-delay 0");
+
   interface Condition {
     boolean holds() throws IOException;
   }
@@ -182,18 +185,39 @@ final class Testbed implements AutoCloseable {
   Servers redis(int replicas, Object... options) throws Exception {
     Servers redis = servers("Redis", ports(1 + replicas), 1 + replicas);
     for (int i = 0; i <= replicas; i++) {
-      configure(
-          redis,
-          i,
-          "save \"\"",
-          "appendonly yes",
-          "appendfsync everysec",
-          "repl-diskless-sync-delay 0",
-          i == 0 ? "" : "replicaof 127.0.0.1 " + redis.port());
+      configure(redis, i, REDIS_SETTINGS, i == 0 ? "" : "replicaof 127.0.0.1 " + redis.port());
       startRedis(redis, i, options);
     }
     await("Redis's replicas", () -> onlineReplicas(redis.entries().getFirst()) == replicas);
     return redis.through("Redis", redis.entries().subList(0, 1));
+  }
+
+  /** Redis Cluster with three masters, each with two replicas, for cluster clients. */
+  Servers redisCluster() throws Exception {
+    Servers redis = servers("Redis Cluster", ports(9), 9);
+    for (int i = 0; i < redis.processes().size(); i++) {
+      configure(redis, i, REDIS_SETTINGS, "cluster-enabled yes");
+      startRedis(redis, i);
+    }
+    run(
+        "redis-cli",
+        "--cluster",
+        "create",
+        redis.processes(),
+        "--cluster-replicas",
+        2,
+        "--cluster-yes");
+    List<ServerAddress> masters = redis.processes().subList(0, 3);
+    for (ServerAddress master : masters) {
+      await(
+          "Redis Cluster",
+          () ->
+              onlineReplicas(master) == 2
+                  && Servers.call(master, "CLUSTER", "INFO")
+                      .toString()
+                      .contains("cluster_state:ok"));
+    }
+    return new Servers(redis.name(), redis.processes(), masters, true, redis.directory());
   }
 
   static long onlineReplicas(ServerAddress master) throws IOException {
