@@ -6,7 +6,6 @@ import dev.rondo.server.tools.bench.Bench;
 import dev.rondo.server.tools.bench.Workload;
 import dev.rondo.server.tools.sizing.Costs;
 import dev.rondo.server.tools.sizing.Predictions;
-import dev.rondo.server.tools.sizing.RateCurve;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,7 +16,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "plan",
     description =
-        "Measures the built-in costs of rondo plan at two rates, and compares their predictions"
+        "Measures the built-in costs of rondo plan, and compares their predictions"
             + " with other rates, clients and cluster sizes. Takes about six minutes.")
 final class PlanBenchmark extends Benchmark {
   private static final int SESSIONS = 50_000;
@@ -34,10 +33,8 @@ final class PlanBenchmark extends Benchmark {
       names = "--rates",
       split = "[ ,]+",
       splitSynopsisLabel = ",",
-      description =
-          "Requests per second of the first cluster. The first two give the costs, and the others"
-              + " are predicted.")
-  List<Integer> rates = List.of(10_000, 20_000, 5_000, 15_000);
+      description = "Requests per second of the first cluster. The first gives the costs.")
+  List<Integer> rates = List.of(20_000, 15_000, 10_000);
 
   @Option(
       names = "--rate",
@@ -79,45 +76,32 @@ final class PlanBenchmark extends Benchmark {
 
   @Override
   void run(Testbed testbed) throws Exception {
-    require(rates.size() >= 2 && rates.get(0) < rates.get(1), "--rates begins with two that rise");
     List<Setup> first = new ArrayList<>();
     rates.forEach(each -> first.add(new Setup(sizes.get(0), isCluster, each)));
-    first.add(new Setup(sizes.get(0), !isCluster, rates.get(1)));
+    first.add(new Setup(sizes.get(0), !isCluster, rates.getFirst()));
     List<Measured> rows = new ArrayList<>(measure(testbed, first));
     for (int size : sizes.subList(1, sizes.size())) {
       rows.addAll(measure(testbed, List.of(new Setup(size, isCluster, rate * size))));
     }
     print(table(rows));
-    spec.commandLine()
-        .getOut()
-        .printf(
-            "For BuiltInCosts.java:%n  RUN = %s;%n  BUSY_RUN = %s;%n%n",
-            source(rows.get(0).run()), source(rows.get(1).run()));
-  }
-
-  private static String source(Costs.Run run) {
-    String perSecond = Sample.number(run.requestsPerSecond(), 0).replace(',', '_');
-    return "run(%s, %d)".formatted(perSecond, Math.round(run.micros()));
   }
 
   private static Table table(List<Measured> rows) {
-    Costs.Run base = rows.get(0).run();
-    Costs costs = Costs.of(base, RateCurve.through(base, rows.get(1).run()));
+    Costs costs = Costs.of(rows.getFirst().run());
     Table table =
         new Table(
-            "nodes | clients | requests per second | CPU time per request, µs | predicted range"
-                + " | error of its ends | JIT compiler, not counted | failures");
+            "nodes | clients | requests per second | CPU time per request, µs | predicted"
+                + " | error | JIT compiler, not counted | failures");
     for (int i = 0; i < rows.size(); i++) {
       Costs.Run run = rows.get(i).run();
-      double low = Predictions.micros(costs.lowEnd(), run);
-      double high = Predictions.micros(costs, run);
+      double predicted = Predictions.micros(costs, run);
       table.row(
           run.nodes(),
           run.clusterClients() ? "cluster" : "plain",
           Sample.number(run.requestsPerSecond(), 0),
           rows.get(i).micros().text(0),
-          i < 2 ? "built in" : "%.0f to %.0f".formatted(low, high),
-          i < 2 ? "" : error(low, run) + " to " + error(high, run),
+          i == 0 ? "built in" : Sample.number(predicted, 0),
+          i == 0 ? "" : error(predicted, run),
           "%.0f%%".formatted(100 * rows.get(i).compilerShare()),
           rows.get(i).failures());
     }

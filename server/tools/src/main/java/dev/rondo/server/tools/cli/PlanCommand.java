@@ -5,7 +5,6 @@ import dev.rondo.server.config.MemorySize;
 import dev.rondo.server.json.Json;
 import dev.rondo.server.tools.sizing.BuiltInCosts;
 import dev.rondo.server.tools.sizing.Costs;
-import dev.rondo.server.tools.sizing.PlanRange;
 import dev.rondo.server.tools.sizing.SizePlan;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -25,7 +24,7 @@ import picocli.CommandLine.TypeConversionException;
     name = "plan",
     description = {
       "Estimates the nodes, memory, disk and network that a workload needs.",
-      "It prints a range from measured costs, and needs no running server."
+      "It uses measured costs, and needs no running server."
           + " Numbers may end in k, m or g, and sizes in kb, mb or gb."
     },
     sortOptions = false)
@@ -210,12 +209,13 @@ final class PlanCommand implements Callable<Integer> {
       Costs.Run run = costsFile == null ? BuiltInCosts.RUN : CostsFile.read(costsFile);
       SizePlan.Load load =
           load(Objects.requireNonNullElse(compressionRatio, run.compressionRatio()));
-      SizePlan.Machine machine = machine(Costs.of(run, BuiltInCosts.CURVE));
+      SizePlan.Machine machine = machine(Costs.of(run));
       check(load, machine.costs());
-      PlanRange range =
-          nodes == null ? PlanRange.of(load, machine) : PlanRange.withNodes(nodes, load, machine);
-      PlanRange smaller = nodes == null ? range.smallerSetup(machine).orElse(null) : null;
-      report = new PlanReport(machine, run, range, smaller);
+      SizePlan plan =
+          nodes == null ? SizePlan.of(load, machine) : SizePlan.withNodes(nodes, load, machine);
+      SizePlan.Load smaller =
+          nodes == null ? SizePlan.smallerSetup(load, machine).orElse(null) : null;
+      report = new PlanReport(machine, run, load, plan, smaller);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage());
     }
@@ -246,9 +246,8 @@ final class PlanCommand implements Callable<Integer> {
   private SizePlan.Machine machine(Costs measured) {
     Costs costs =
         new Costs(
-            readMicros == null ? measured.read() : Costs.Cost.whenBusy(readMicros),
-            writeMicros == null ? measured.write() : Costs.Cost.whenBusy(writeMicros),
-            measured.curve());
+            Objects.requireNonNullElse(readMicros, measured.readMicros()),
+            Objects.requireNonNullElse(writeMicros, measured.writeMicros()));
     return new SizePlan.Machine(cores, costs, diskReadMicros, endMicros, diskBandwidth, diskMillis);
   }
 
@@ -260,7 +259,7 @@ final class PlanCommand implements Callable<Integer> {
       mistake = "--regions must be 1 or more";
     } else if (failures < 0 || cores < 1) {
       mistake = "--failures must be 0 or more, and --cores 1 or more";
-    } else if (!(costs.read().busyMicros() > 0 && costs.write().busyMicros() > 0)) {
+    } else if (!(costs.readMicros() > 0 && costs.writeMicros() > 0)) {
       mistake = "--read-cost and --write-cost must be more than 0";
     } else if (!(diskReadMicros > 0 && diskPercent >= 0 && diskPercent <= 100)) {
       mistake = "--disk-read-cost must be more than 0, and --disk-reads 0 to 100";

@@ -4,14 +4,12 @@ import com.google.errorprone.annotations.FormatMethod;
 import dev.rondo.server.config.ThreadPlan;
 import dev.rondo.server.tools.sizing.BuiltInCosts;
 import dev.rondo.server.tools.sizing.Costs;
-import dev.rondo.server.tools.sizing.PlanRange;
 import dev.rondo.server.tools.sizing.SizePlan;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +19,11 @@ import org.jspecify.annotations.Nullable;
  * @param smaller a setup that needs fewer nodes; null if there is none, or the nodes were given
  */
 record PlanReport(
-    SizePlan.Machine machine, Costs.Run run, PlanRange range, @Nullable PlanRange smaller) {
+    SizePlan.Machine machine,
+    Costs.Run run,
+    SizePlan.Load load,
+    SizePlan plan,
+    SizePlan.@Nullable Load smaller) {
   private static final double MB = 1 << 20;
   private static final double GB = 1L << 30;
   private static final double BITS_OF_GIGABIT = 8 / 1e9;
@@ -29,28 +31,9 @@ record PlanReport(
   /** In a run with less load, the CPU time is mostly that of an idle node. */
   private static final double MIN_CPUS_PER_LOOP = 0.15;
 
-  /** The figures at the top level are those of the high end, for one region. */
+  /** The figures are those of one region, unless they are called total. */
   Map<String, Object> fields() {
-    SizePlan.Load load = range.load();
-    Map<String, Object> fields = fields(range.high());
-    fields.put("warnings", warnings());
-    if (load.regions() > 1) {
-      fields.put("regions", load.regions());
-      fields.put("wan-bytes-per-second", load.wanBytes());
-    }
-    fields.put("low-end", fields(range.low()));
-    if (smaller != null) {
-      Map<String, Object> setup = new LinkedHashMap<>();
-      setup.put("options", options(smaller.load()));
-      setup.put("total-nodes", total(smaller.high()));
-      setup.put("low-end-total-nodes", total(smaller.low()));
-      fields.put("smaller-setup", setup);
-    }
-    return fields;
-  }
-
-  private Map<String, Object> fields(SizePlan plan) {
-    double requests = range.load().reads() + range.load().writes();
+    double requests = load.reads() + load.writes();
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("nodes", plan.nodes());
     fields.put("total-nodes", total(plan));
@@ -63,71 +46,71 @@ record PlanReport(
     fields.put("disk-bytes-per-second", plan.degraded().diskTraffic());
     fields.put("disk-reads-per-second", Math.round(plan.degraded().diskReads()));
     fields.put("limit", plan.degraded().limit().resource());
+    fields.put("has-leader", plan.hasLeader());
+    fields.put("warnings", warnings());
+    if (load.regions() > 1) {
+      fields.put("regions", load.regions());
+      fields.put("wan-bytes-per-second", load.wanBytes());
+    }
+    if (smaller != null) {
+      Map<String, Object> setup = new LinkedHashMap<>();
+      setup.put("options", options(smaller));
+      setup.put("total-nodes", total(SizePlan.of(smaller, machine)));
+      fields.put("smaller-setup", setup);
+    }
     return fields;
   }
 
   List<String> lines() {
     List<String> lines = new ArrayList<>();
-    String total = span(range, this::total) + " nodes in total";
-    int regions = range.load().regions();
+    String total = text("%,d nodes in total", total(plan));
     lines.add(
-        regions == 1
+        load.regions() == 1
             ? total
-            : text("%s: %d regions of %s", total, regions, span(range, SizePlan::nodes)));
-    if (smaller != null) {
-      lines.add(recommendation(smaller));
-    }
+            : text("%s: %d regions of %d", total, load.regions(), plan.nodes()));
+    lines.addAll(hardware());
     lines.add("");
     lines.addAll(basis());
     lines.add("");
-    if (range.low().nodes() < range.high().nodes()) {
-      lines.addAll(hardware(range.low()));
-    }
-    lines.addAll(hardware(range.high()));
-    lines.add("");
     lines.addAll(reasons());
-    if (regions > 1) {
+    if (load.regions() > 1) {
       lines.addAll(wan());
+    }
+    if (smaller != null) {
+      lines.add(alternative(smaller));
     }
     warnings().forEach(warning -> lines.add("Warning: " + warning));
     return lines;
   }
 
-  private long total(SizePlan plan) {
-    return (long) plan.nodes() * range.load().regions();
+  private long total(SizePlan some) {
+    return (long) some.nodes() * load.regions();
   }
 
-  /** A figure at both ends, or once if they are equal. */
-  private static String span(PlanRange plans, ToDoubleFunction<SizePlan> figure) {
-    String low = text("%,.0f", figure.applyAsDouble(plans.low()));
-    String high = text("%,.0f", figure.applyAsDouble(plans.high()));
-    return low.equals(high) ? high : low + " to " + high;
-  }
-
-  private String recommendation(PlanRange setup) {
+  private String alternative(SizePlan.Load setup) {
     List<String> changes = new ArrayList<>();
-    if (setup.load().clusterClients() != range.load().clusterClients()) {
+    if (setup.clusterClients() != load.clusterClients()) {
       changes.add("clients in cluster mode");
     }
-    double ratio = setup.load().compressionRatio();
-    if (ratio != range.load().compressionRatio()) {
+    double ratio = setup.compressionRatio();
+    if (ratio != load.compressionRatio()) {
       changes.add(
           ratio > 1
               ? text("compression, if it makes your sessions %.0f times smaller", ratio)
               : "the setting compression no");
     }
     return text(
-        "Recommended: %s nodes with %s (%s)",
-        span(setup, this::total), String.join(" and ", changes), options(setup.load()));
+        "Another setup: %,d nodes would suffice with %s (%s).",
+        total(SizePlan.of(setup, machine)), String.join(" and ", changes), options(setup));
   }
 
   /** The options that turn the given load into that of another setup. */
   private String options(SizePlan.Load setup) {
     List<String> options = new ArrayList<>();
-    if (setup.clusterClients() != range.load().clusterClients()) {
+    if (setup.clusterClients() != load.clusterClients()) {
       options.add("--clients cluster");
     }
-    if (setup.compressionRatio() != range.load().compressionRatio()) {
+    if (setup.compressionRatio() != load.compressionRatio()) {
       options.add(text("--compression-ratio %.0f", setup.compressionRatio()));
     }
     return String.join(" ", options);
@@ -135,7 +118,6 @@ record PlanReport(
 
   private List<String> basis() {
     boolean isBuiltIn = run.equals(BuiltInCosts.RUN);
-    Costs costs = machine.costs();
     List<String> lines = new ArrayList<>();
     lines.add(
         text(
@@ -148,23 +130,11 @@ record PlanReport(
                     ", with Rondo %s and default settings on %s",
                     BuiltInCosts.RELEASE, BuiltInCosts.MACHINE)
                 : ""));
-    if (!costs.equals(Costs.of(run, costs.curve()))) {
-      lines.add("A cost from --read-cost or --write-cost replaces the measured one at both ends.");
+    if (!machine.costs().equals(Costs.of(run))) {
+      lines.add("A cost from --read-cost or --write-cost replaces the measured one.");
     }
-    if (costs.equals(costs.lowEnd())) {
-      lines.add(
-          "There is no range: the costs are those of busy nodes, and no further saving is assumed.");
-    } else {
-      lines.add(
-          text(
-              "Low end: busier nodes need less per request, as %s, from %.0f to %.0f microseconds at %,.0f per second.",
-              isBuiltIn ? "measured there" : "in the built-in measurement",
-              BuiltInCosts.RUN.micros(),
-              BuiltInCosts.BUSY_RUN.micros(),
-              BuiltInCosts.BUSY_RUN.requestsPerSecond()));
-      lines.add(
-          "High end: a node's own work per request stays as measured. Both ends add the messages between nodes.");
-    }
+    lines.add(
+        "The plan adds the messages of more nodes, and assumes that busier nodes save nothing.");
     if (isBuiltIn) {
       lines.add(
           "Slower CPUs need more nodes. Before you buy, measure yours with rondo bench --json, and pass --costs.");
@@ -173,8 +143,8 @@ record PlanReport(
   }
 
   private List<String> wan() {
-    int regions = range.load().regions();
-    double megabits = range.load().wanBytes() * 8 / 1e6;
+    int regions = load.regions();
+    double megabits = load.wanBytes() * 8 / 1e6;
     return List.of(
         "Regions: each can serve all users, and stores all writes. Its CPUs and its network include"
             + " sending each write to the other regions, or receiving it from them.",
@@ -183,10 +153,10 @@ record PlanReport(
             megabits / regions, megabits));
   }
 
-  private List<String> hardware(SizePlan plan) {
+  private List<String> hardware() {
     double memory = plan.memoryBytes() / GB;
     return List.of(
-        text("With %,d nodes, each needs", total(plan)),
+        "Each node needs",
         text("  %,d CPUs", machine.cores()),
         text("  %,.0f GB of memory, of which node-memory %.0fgb", Math.ceil(memory * 1.25), memory),
         text(
@@ -200,23 +170,21 @@ record PlanReport(
   }
 
   private List<String> reasons() {
-    SizePlan.Load load = range.load();
-    SizePlan plan = range.high();
     SizePlan.NodeLoad node = plan.degraded();
     return List.of(
         text(
-            "CPU: a read takes %s microseconds on all nodes%s together, and a write %s. The load"
-                + " keeps %s CPUs busy, including %,.1f for the %,.0f sessions that expire per"
+            "CPU: a read takes %,.0f microseconds on all nodes%s together, and a write %,.0f. The load"
+                + " keeps %,.0f CPUs busy, including %,.1f for the %,.0f sessions that expire per"
                 + " second.",
-            span(range, SizePlan::readMicros),
+            plan.readMicros(),
             load.regions() > 1 ? " of a region" : "",
-            span(range, SizePlan::writeMicros),
-            span(range, end -> Math.ceil(end.cores())),
+            plan.writeMicros(),
+            Math.ceil(plan.cores()),
             plan.churnCores(),
             load.ends()),
         text(
             "Limits: nodes should use at most %.0f %% of each resource, also while %d of them"
-                + " failed. At the high end, they then use %.0f %% of their CPUs, %.0f %% of the disk's bandwidth, and"
+                + " failed. The busiest then uses %.0f %% of its CPUs, %.0f %% of the disk's bandwidth, and"
                 + " %.0f %% of the busiest serial stage, the %s.",
             100 * SizePlan.TARGET,
             load.failures(),
@@ -237,28 +205,30 @@ record PlanReport(
                 "Compression: sessions are %.1f times smaller in memory and on disk.",
                 load.compressionRatio())
             : "Compression: none is assumed. Pass the ratio of your sessions with --compression-ratio.",
-        load.clusterClients()
-            ? "Network: clients use the leaseholder of each session, which sends writes to the replicas."
-            : "Network: clients use any node, which forwards most requests. --clients cluster avoids that.",
+        network(),
         text(
             "A lost node is replaced in about %,d seconds; on busy nodes, expect twice as long.",
             plan.replaceSeconds()));
   }
 
+  private String network() {
+    if (plan.hasLeader()) {
+      return "Network: one node, the leader, holds all leases, and does most of the work. The others forward to it; Sentinel avoids that.";
+    }
+    return load.clusterClients()
+        ? "Network: clients use the leaseholder of each session, which sends writes to the replicas."
+        : "Network: clients use any node, which forwards most requests. --clients cluster avoids that.";
+  }
+
   private List<String> warnings() {
-    SizePlan.Load load = range.load();
-    SizePlan plan = range.high();
     SizePlan.NodeLoad node = plan.degraded();
     SizePlan.Use stage = node.busiestStage();
     List<String> warnings = new ArrayList<>();
     if (!plan.isEnough()) {
       warnings.add(
           text(
-              "%d nodes are too few%s: each would use %.0f %% of its %s.",
-              plan.nodes(),
-              range.low().isEnough() ? " at the high end" : "",
-              100 * node.limit().share(),
-              node.limit().resource()));
+              "%d nodes are too few: the busiest would use %.0f %% of its %s.",
+              plan.nodes(), 100 * node.limit().share(), node.limit().resource()));
     }
     if (total(plan) > SizePlan.MAX_NODES) {
       warnings.add(

@@ -32,6 +32,11 @@ record PeerTraffic(
 
   private static final double LINK_EXPONENT = 0.3;
 
+  /**
+   * The work per second, in reads on a leaseholder, from which a node uses a further event loop.
+   */
+  private static final double WORK_PER_LOOP = 18_600;
+
   /** A plain client picks the leaseholder with a probability of 1 / nodes. */
   double sentPerRead() {
     return clusterClients ? 0 : 1 - 1.0 / nodes;
@@ -60,19 +65,23 @@ record PeerTraffic(
     return reads * readFactor(linkFactor) + writes * WRITE * writeFactor(linkFactor);
   }
 
-  /** How busy a node is, whatever the speed of its CPUs. */
-  double workPerNode() {
-    return work(1) / nodes;
+  /** Whether one node holds all leases. Cluster clients make the nodes share them. */
+  boolean hasLeader() {
+    return nodes > 1 && nodes <= copies && !clusterClients;
+  }
+
+  /** The leader's share of all work: that of a leaseholder, and one end of each message. */
+  double leaderShare() {
+    double all = work(linkFactor());
+    return all == 0 ? 0 : (1 + work(0) / all) / 2;
   }
 
   /**
    * How much dearer sending is than on a full link. Each event loop in use has a link to each other
    * node, so the messages of a larger cluster carry fewer requests.
-   *
-   * @param workPerLoop the work from which a node uses a further event loop
    */
-  double linkFactor(double workPerLoop) {
-    double loopsInUse = Math.max(1, Math.min(loops, workPerNode() / workPerLoop));
+  double linkFactor() {
+    double loopsInUse = Math.max(1, Math.min(loops, work(1) / nodes / WORK_PER_LOOP));
     double links = nodes * loopsInUse * Math.max(1, nodes - 1);
     double perLink = (reads * sentPerRead() + writes * sentPerWrite()) / links;
     return Math.pow(FULL_LINK / Math.clamp(perLink, SPARSE_LINK, FULL_LINK), LINK_EXPONENT);

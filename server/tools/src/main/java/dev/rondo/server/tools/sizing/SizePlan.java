@@ -6,6 +6,8 @@ import dev.rondo.server.config.ThreadPlan;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The nodes that a load needs in each region, all nodes being equal. A region is planned for the
@@ -20,7 +22,8 @@ import java.util.List;
  * @param diskBytes disk space of each node
  * @param networkBytes what each node sends per second, and about what it receives
  * @param replaceSeconds how long a new node takes to fetch the sessions of a lost one
- * @param degraded the load of a node while the allowed number of others is down
+ * @param hasLeader whether one node of each region holds all leases
+ * @param degraded the load of the busiest node while the allowed number of others is down
  */
 public record SizePlan(
     int nodes,
@@ -32,6 +35,7 @@ public record SizePlan(
     long diskBytes,
     long networkBytes,
     long replaceSeconds,
+    boolean hasLeader,
     NodeLoad degraded) {
   /** The share of its CPUs, its disk and each serial stage that a node should use. */
   public static final double TARGET = 0.7;
@@ -76,6 +80,9 @@ public record SizePlan(
   // The CPU time of zstd for a kilobyte of a session.
   private static final double COMPRESS_MICROS = 5;
   private static final double DECOMPRESS_MICROS = 2;
+
+  /** What the sessions of docs/reference/PERFORMANCE.md reach. */
+  private static final double TYPICAL_COMPRESSION_RATIO = 3;
 
   private static final double TOMBSTONE_SECONDS = 600;
   private static final double MICROS_PER_SECOND = 1e6;
@@ -163,12 +170,7 @@ public record SizePlan(
       double diskReadMicros,
       double endMicros,
       long diskBandwidth,
-      double diskMillis) {
-    Machine lowEnd() {
-      return new Machine(
-          cores, costs.lowEnd(), diskReadMicros, endMicros, diskBandwidth, diskMillis);
-    }
-  }
+      double diskMillis) {}
 
   /** The share of a resource that a node uses. */
   public record Use(String resource, double share) {}
@@ -233,7 +235,7 @@ public record SizePlan(
             load.reads(),
             load.writes());
     Costs.Prices prices = machine.costs().prices(traffic);
-    double fromDisk = Math.max(0, machine.diskReadMicros() - machine.costs().read().busyMicros());
+    double fromDisk = Math.max(0, machine.diskReadMicros() - machine.costs().readMicros());
     double read =
         prices.read()
             + load.diskShare() * fromDisk
@@ -262,14 +264,18 @@ public record SizePlan(
         (long) (stored * DISK_FACTOR / TARGET),
         (long) (sent / nodes),
         Math.round(moved / MOVE_BYTES_PER_SECOND),
-        nodeLoad(nodes - load.failures(), load, machine, cores, memory));
+        traffic.hasLeader(),
+        nodeLoad(traffic, load, machine, cores, memory));
   }
 
-  private static NodeLoad nodeLoad(int up, Load load, Machine machine, double cores, long memory) {
+  private static NodeLoad nodeLoad(
+      PeerTraffic traffic, Load load, Machine machine, double cores, long memory) {
+    int up = traffic.nodes() - load.failures();
+    double share = Math.max(1.0 / up, traffic.hasLeader() ? traffic.leaderShare() : 0);
     double stored = (double) Math.min(load.copies(), up) / up;
     double writes = load.writes() * stored;
     double ends = load.ends() * stored;
-    double diskReads = load.reads() * load.diskShare() / up;
+    double diskReads = load.reads() * load.diskShare() / (traffic.hasLeader() ? 1 : up);
     double diskTraffic =
         writes * load.storedBytes() * (BODY_WRITES + COLLECTOR_READS)
             + (writes + 2 * ends) * ROW_BYTES * ROW_WRITES
@@ -278,9 +284,24 @@ public record SizePlan(
     return new NodeLoad(
         diskReads,
         (long) diskTraffic,
-        cores / up / Math.min(machine.cores(), MAX_USED_CORES),
+        cores * share / Math.min(machine.cores(), MAX_USED_CORES),
         diskTraffic / machine.diskBandwidth(),
         Ceilings.uses(writes, ends, diskReads, threads, machine));
+  }
+
+  /**
+   * The load with the kind of client and the compression that need the fewest nodes; empty if no
+   * setup needs fewer than the given one. Of equal setups, the one that changes least wins.
+   */
+  public static Optional<Load> smallerSetup(Load load, Machine machine) {
+    double otherRatio = load.compressionRatio() > 1 ? 1 : TYPICAL_COMPRESSION_RATIO;
+    int nodes = of(load, machine).nodes();
+    return Stream.of(
+            load.withSetup(true, load.compressionRatio()),
+            load.withSetup(load.clusterClients(), otherRatio),
+            load.withSetup(true, otherRatio))
+        .filter(setup -> nodes > load.copies() && withNodes(nodes - 1, setup, machine).isEnough())
+        .min(Comparator.comparingInt(setup -> of(setup, machine).nodes()));
   }
 
   /** Whether no resource is used beyond the target. */

@@ -1,6 +1,6 @@
 /**
  * The sizing model of {@code rondo plan}. {@code SizePlan} computes the nodes that a load needs
- * from measured {@code Costs}, and {@code PlanRange} does so for both of their ends.
+ * from measured {@code Costs}.
  *
  * <p>In this module it may use {@code config}.
  */

@@ -45,7 +45,7 @@ class PlanCommandTest {
     return figures(plan(0, options + " --json"), "nodes").getFirst();
   }
 
-  /** The values of a field: that of the high end comes first. */
+  /** The values of a field: that of the plan comes before that of a smaller setup. */
   private static List<Integer> figures(String json, String field) {
     return Pattern.compile('"' + field + "\":(\\d+)")
         .matcher(json)
@@ -66,31 +66,30 @@ class PlanCommandTest {
   }
 
   @Test
-  void beginsWithTheRangeOfAllRegionsAndTheSmallestSetup() throws IOException {
+  void beginsWithOneAnswerForAllRegionsAndEndsWithASmallerSetup() throws IOException {
     String options = LARGE + "--regions 2 " + costs(RUN);
-    String json = plan(0, options + " --json");
-    int high = figures(json, "nodes").get(0);
-    int low = figures(json, "nodes").get(1);
-    int recommended = 2 * nodes(options + " --clients cluster");
+    int nodes = nodes(options);
+    int fewer = 2 * nodes(options + " --clients cluster");
 
-    assertThat(low).isLessThan(high);
-    assertThat(figures(json, "total-nodes")).containsExactly(2 * high, 2 * low, recommended);
+    assertThat(figures(plan(0, options + " --json"), "total-nodes"))
+        .containsExactly(2 * nodes, fewer);
     assertThat(plan(0, options))
-        .startsWith(
-            "%d to %d nodes in total: 2 regions of %d to %d"
-                .formatted(2 * low, 2 * high, low, high))
-        .contains(
-            recommended + " nodes with clients in cluster mode (--clients cluster)",
-            "Measured: 150 microseconds",
-            "Low end:",
-            "High end:");
+        .startsWith("%d nodes in total: 2 regions of %d".formatted(2 * nodes, nodes))
+        .contains("Measured: 150 microseconds")
+        .endsWith(
+            fewer + " nodes would suffice with clients in cluster mode (--clients cluster).\n");
   }
 
   @Test
-  void givenCostsApplyAtBothEnds() {
+  void givenCostsReplaceTheMeasuredOnes() {
     assertThat(plan(0, LARGE + "--read-cost 5 --write-cost 10"))
-        .containsPattern("^\\d+ nodes in total")
-        .contains("replaces the measured one", "There is no range");
+        .contains("replaces the measured one");
+  }
+
+  @Test
+  void namesTheLeaderOfThreeNodes() {
+    assertThat(plan(0, AS_MEASURED)).contains("the leader, holds all leases");
+    assertThat(plan(0, LARGE)).doesNotContain("leader");
   }
 
   @Test

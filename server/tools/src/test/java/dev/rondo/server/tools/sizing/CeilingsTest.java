@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class CeilingsTest {
   private static final SizePlan.Machine MACHINE =
-      new SizePlan.Machine(8, Costs.of(BuiltInCosts.RUN, BuiltInCosts.CURVE), 70, 50, 1, 0.2);
+      new SizePlan.Machine(8, Costs.of(BuiltInCosts.RUN), 70, 50, 1, 0.2);
 
   @ParameterizedTest
   @CsvSource(

@@ -9,9 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class CostsTest {
-  private static final RateCurve CURVE = RateCurve.through(three(10_000, 122), three(20_000, 72));
-  private static final Costs COSTS =
-      new Costs(Costs.Cost.whenBusy(10), Costs.Cost.whenBusy(20), CURVE);
+  private static final Costs COSTS = new Costs(10, 20);
   private static final double BUSY = 1e6;
 
   private static Costs.Run three(double rate, double micros) {
@@ -62,42 +60,29 @@ class CostsTest {
       int nodes, int loops, int copies, boolean clusterClients, double rate, double micros) {
     Costs.Run run = new Costs.Run(nodes, loops, copies, clusterClients, rate, micros, 2000, 1);
 
-    assertThat(Predictions.micros(Costs.of(run, CURVE), run)).isCloseTo(micros, within(1e-6));
-    assertThat(Predictions.micros(Costs.of(run, CURVE).lowEnd(), run))
-        .isCloseTo(micros, within(1e-6));
+    assertThat(Predictions.micros(Costs.of(run), run)).isCloseTo(micros, within(1e-6));
   }
 
   @Test
-  void theHighEndTakesNoCreditForMoreLoad() {
-    Costs costs = Costs.of(new Costs.Run(1, 1, 1, false, 5_000, 32, 2000, 1), CURVE);
+  void takesNoCreditForMoreLoad() {
+    Costs costs = Costs.of(new Costs.Run(1, 1, 1, false, 5_000, 32, 2000, 1));
     Costs.Run busier = new Costs.Run(1, 1, 1, false, 60_000, 17, 2000, 1);
 
     assertThat(Predictions.micros(costs, busier)).isCloseTo(32, within(1e-6));
-    assertThat(Predictions.micros(costs.lowEnd(), busier)).isLessThan(25);
-  }
-
-  @Test
-  void theLowEndFallsToTheBusiestMeasurementAndNoFurther() {
-    Costs low = Costs.of(three(10_000, 122), CURVE).lowEnd();
-
-    assertThat(Predictions.micros(low, three(20_000, 0))).isCloseTo(72, within(1e-6));
-    assertThat(Predictions.micros(low, three(200_000, 0))).isCloseTo(72, within(1e-6));
   }
 
   @Test
   void halfTheMeasuredCostHalvesThePrediction() {
     Costs.Run large = new Costs.Run(20, 7, 3, false, 1_200_000, 0, 2000, 1);
 
-    assertThat(Predictions.micros(Costs.of(three(10_000, 61), CURVE).lowEnd(), large))
-        .isCloseTo(
-            Predictions.micros(Costs.of(three(10_000, 122), CURVE).lowEnd(), large) / 2,
-            within(1e-6));
+    assertThat(Predictions.micros(Costs.of(three(10_000, 61)), large))
+        .isCloseTo(Predictions.micros(Costs.of(three(10_000, 122)), large) / 2, within(1e-6));
   }
 
   @Test
   void idleEventLoopsOfARunDoNotCount() {
-    assertThat(Costs.of(new Costs.Run(3, 7, 3, false, 10_000, 122, 2000, 1), CURVE))
-        .isEqualTo(Costs.of(three(10_000, 122), CURVE));
+    assertThat(Costs.of(new Costs.Run(3, 7, 3, false, 10_000, 122, 2000, 1)))
+        .isEqualTo(Costs.of(three(10_000, 122)));
   }
 
   @Test
@@ -106,19 +91,12 @@ class CostsTest {
         .isCloseTo(20 + 23 * (2 + 2), within(1e-9));
   }
 
-  /** Measurements on the machine of the curve's two runs. */
-  @ParameterizedTest
-  @CsvSource({
-    "3, false, 5000, 188",
-    "3, false, 15000, 88",
-    "3, true, 15000, 69",
-    "1, false, 20000, 32"
-  })
-  void twoRunsPredictOthersOfTheirMachine(
-      int nodes, boolean clusterClients, double rate, double micros) {
-    Costs.Run other = new Costs.Run(nodes, 1, nodes, clusterClients, rate, micros, 2000, 1);
+  /** Two measurements on one machine. */
+  @Test
+  void plainClientsPredictClusterClientsAtTheSameRate() {
+    Costs.Run cluster = new Costs.Run(3, 1, 3, true, 15_000, 69, 2000, 1);
 
-    assertThat(Predictions.micros(Costs.of(three(10_000, 122), CURVE).lowEnd(), other))
-        .isCloseTo(micros, withinPercentage(20));
+    assertThat(Predictions.micros(Costs.of(three(15_000, 88)), cluster))
+        .isCloseTo(cluster.micros(), withinPercentage(20));
   }
 }

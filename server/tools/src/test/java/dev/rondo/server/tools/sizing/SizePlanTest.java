@@ -8,8 +8,7 @@ import dev.rondo.server.config.MemoryPlan;
 import org.junit.jupiter.api.Test;
 
 class SizePlanTest {
-  private static final Costs COSTS =
-      new Costs(Costs.Cost.whenBusy(10), Costs.Cost.whenBusy(20), new RateCurve(20_000, 0.5));
+  private static final Costs COSTS = new Costs(10, 20);
   private static final SizePlan.Machine MACHINE = machine(4, Long.MAX_VALUE, 0.2);
 
   private static SizePlan.Machine machine(int cores, long diskBandwidth, double diskMillis) {
@@ -126,12 +125,26 @@ class SizePlanTest {
 
   @Test
   void recommendsClusterClientsIfTheCpusAreTheLimit() {
-    PlanRange plain = PlanRange.of(load(500_000, 0, 1), MACHINE);
-    PlanRange smaller = plain.smallerSetup(MACHINE).orElseThrow();
+    SizePlan.Load plain = load(500_000, 0, 1);
+    SizePlan.Load smaller = SizePlan.smallerSetup(plain, MACHINE).orElseThrow();
 
-    assertThat(smaller.load()).isEqualTo(plain.load().withSetup(true, 1));
-    assertThat(smaller.high().nodes()).isLessThan(plain.high().nodes());
-    assertThat(smaller.smallerSetup(MACHINE)).isEmpty();
+    assertThat(smaller).isEqualTo(plain.withSetup(true, 1));
+    assertThat(SizePlan.of(smaller, MACHINE).nodes())
+        .isLessThan(SizePlan.of(plain, MACHINE).nodes());
+    assertThat(SizePlan.smallerSetup(smaller, MACHINE)).isEmpty();
+  }
+
+  @Test
+  void theLeaderOfThreeNodesDoesMostOfTheirWork() {
+    SizePlan.Load plain = load(100_000, 0, 0);
+    SizePlan three = SizePlan.withNodes(3, plain, MACHINE);
+
+    assertThat(three.hasLeader()).isTrue();
+    assertThat(three.degraded().cpu() * MACHINE.cores())
+        .as("all reads, and one end of forwarding two of three")
+        .isCloseTo((10 + 17 * 2.0 / 3 / 2) / 10, within(1e-9));
+    assertThat(SizePlan.withNodes(4, plain, MACHINE).hasLeader()).isFalse();
+    assertThat(SizePlan.withNodes(3, plain.withSetup(true, 1), MACHINE).hasLeader()).isFalse();
   }
 
   @Test
@@ -140,9 +153,8 @@ class SizePlanTest {
     SizePlan.Load writes = load(0, 20_000, 1);
     SizePlan.Load compressedReads = load(5_000_000, 0, 1).withSetup(true, 3);
 
-    assertThat(PlanRange.of(writes, slowDisk).smallerSetup(slowDisk).map(PlanRange::load))
-        .contains(writes.withSetup(false, 3));
-    assertThat(PlanRange.of(compressedReads, MACHINE).smallerSetup(MACHINE).map(PlanRange::load))
+    assertThat(SizePlan.smallerSetup(writes, slowDisk)).contains(writes.withSetup(false, 3));
+    assertThat(SizePlan.smallerSetup(compressedReads, MACHINE))
         .contains(compressedReads.withSetup(true, 1));
   }
 
