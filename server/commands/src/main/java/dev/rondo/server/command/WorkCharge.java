@@ -1,5 +1,6 @@
 package dev.rondo.server.command;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.cluster.data.keyspace.Update;
 import dev.rondo.resp.ReplyBuffer;
@@ -38,7 +39,14 @@ public final class WorkCharge implements WorkMemory {
   private final Invocation call;
   private long resultBytes;
   private long editBytes;
+
+  /** A copy of the charge's size, for the thread of the work. */
+  private long reservedBytes;
+
+  @GuardedBy("this")
   private @Nullable Charge charge;
+
+  @GuardedBy("this")
   private boolean isEnded;
 
   WorkCharge(Invocation call) {
@@ -89,8 +97,8 @@ public final class WorkCharge implements WorkMemory {
 
   /** Work may run again, and then the result of the earlier run is garbage. */
   private <T extends @Nullable Object> T run(CallableOp<T, RuntimeException> work) {
-    if (charge != null) {
-      release(charge);
+    if (reservedBytes > 0) {
+      reservedBytes = reserve(0);
     }
     resultBytes = 0;
     editBytes = 0;
@@ -118,18 +126,22 @@ public final class WorkCharge implements WorkMemory {
 
   private void count() {
     long bytes = resultBytes + editBytes;
-    if (bytes > (charge == null ? UNCOUNTED_BYTES : charge.bytes())) {
-      reserve(bytes + UNCOUNTED_BYTES);
+    if (bytes > Math.max(UNCOUNTED_BYTES, reservedBytes)) {
+      reservedBytes = reserve(bytes + UNCOUNTED_BYTES);
     }
   }
 
-  private synchronized void reserve(long bytes) {
+  /** Changes the charge to this size, and returns it. */
+  private synchronized long reserve(long bytes) {
     if (charge == null) {
       charge = memory().forRequests();
     }
-    if (isEnded || !charge.tryReserve(bytes - charge.bytes())) {
+    if (bytes < reservedBytes) {
+      charge.release(reservedBytes - bytes);
+    } else if (isEnded || !charge.tryReserve(bytes - reservedBytes)) {
       throw refusal(bytes);
     }
+    return bytes;
   }
 
   /** Only the client's node knows what its other requests and its MULTI hold. */
@@ -159,10 +171,6 @@ public final class WorkCharge implements WorkMemory {
     if (charge != null) {
       charge.close();
     }
-  }
-
-  private synchronized void release(Charge held) {
-    held.release(held.bytes());
   }
 
   private boolean isInCluster() {
