@@ -148,6 +148,14 @@ class WorkMemoryTest {
   }
 
   @Test
+  void stringThatIsWrittenAgain() throws IOException {
+    client.call("SET", "string", new Filled(24 << 20));
+    assertThat(client.call("APPEND", "string", new Filled(8 << 20))).startsWith(NO_ROOM);
+    assertRefused("BITOP NOT other string");
+    assertThat(call("APPEND string x")).isEqualTo(":" + ((24 << 20) + 1));
+  }
+
+  @Test
   void namesOfKeys() throws IOException {
     fill(50, n -> List.of("MSET", new Many(100, i -> i % 2 == 0 ? n + ":" + i + PADDING : 1)));
     assertRefused("KEYS *", "SCAN 0 COUNT 5000");

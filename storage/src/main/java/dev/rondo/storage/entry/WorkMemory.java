@@ -36,6 +36,9 @@ public interface WorkMemory {
   /** Counts a value of this length, before it is loaded. */
   default void addValue(long length) {}
 
+  /** Counts a value of this length that is written whole, but was not part of the request. */
+  default void addWritten(long length) {}
+
   /** Counts elements of this length each, with the objects around them. */
   default void addElements(long count, int length) {}
 

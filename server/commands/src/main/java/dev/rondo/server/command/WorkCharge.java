@@ -1,13 +1,16 @@
 package dev.rondo.server.command;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.rondo.cluster.data.keyspace.Change;
 import dev.rondo.cluster.data.keyspace.Transaction;
 import dev.rondo.cluster.data.keyspace.Update;
 import dev.rondo.resp.ReplyBuffer;
 import dev.rondo.server.command.dispatch.RequestCost;
 import dev.rondo.server.session.Charge;
 import dev.rondo.server.session.ClientMemory;
+import dev.rondo.storage.entry.ArrayElements;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.SingleElement;
 import dev.rondo.storage.entry.WorkMemory;
 import java.lang.ScopedValue.CallableOp;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +35,12 @@ public final class WorkCharge implements WorkMemory {
 
   /** An edit's bytes are in the edit, in the delta, and in two trees, or an old and a new page. */
   private static final long EDIT_COPIES = 4;
+
+  /** A row that is written whole exists before, afterwards, and in the log. */
+  private static final long ROW_COPIES = 3;
+
+  /** In a cluster it is also in a message, and in its frame. */
+  private static final long CLUSTER_ROW_COPIES = 5;
 
   private static final int FEW_ARGUMENTS = 32;
   private static final long SMALL_BYTES = 8 << 10;
@@ -70,7 +79,25 @@ public final class WorkCharge implements WorkMemory {
         (current, nowMillis) ->
             isSmall(current)
                 ? update.apply(current, nowMillis)
-                : run(() -> update.apply(current, nowMillis)));
+                : run(() -> withRow(current, update.apply(current, nowMillis))));
+  }
+
+  /** Counts the value that a change replaces or writes again. A tree keeps most of its pages. */
+  private <T extends @Nullable Object> Change<T> withRow(
+      @Nullable Entry current, Change<T> change) {
+    if (current != null
+        && !(change.effect() instanceof Change.Keep)
+        && (current.elements() instanceof SingleElement
+            || current.elements() instanceof ArrayElements)) {
+      long bytes = current.elements().weightBytes();
+      // an edit is logged and sent without the other elements
+      if (Change.keepsExpiry(change.effect()) && !(change.effect() instanceof Change.Edit)) {
+        addWritten(bytes);
+      } else {
+        addValue(bytes);
+      }
+    }
+    return change;
   }
 
   /** Whether a short request meets a small value, as for a session. It need not be counted. */
@@ -109,6 +136,12 @@ public final class WorkCharge implements WorkMemory {
   public void addValue(long length) {
     // a reply copies short strings, and refers to long ones
     resultBytes += length < ReplyBuffer.LARGE_BYTES ? 2 * length : memory().bytesOfArray(length);
+    count();
+  }
+
+  @Override
+  public void addWritten(long length) {
+    resultBytes += (isInCluster() ? CLUSTER_ROW_COPIES : ROW_COPIES) * length;
     count();
   }
 

@@ -85,7 +85,7 @@ final class BitCommands {
       memory.addValue(Strings.lengthOf(entry));
       values.add(Strings.valueOrEmpty(entry));
     }
-    memory.addValue(values.stream().mapToLong(value -> value.length).max().orElse(0));
+    memory.addWritten(values.stream().mapToLong(value -> value.length).max().orElse(0));
     byte[] result = BitOps.combine(operator, values);
     int length = result.length;
     Update<Integer> update =
