@@ -369,6 +369,17 @@ class MemoryLimitsTest {
         assertThat(connect(each).call("MGET", Many.names("k", 200))).isEqualTo("*200");
       }
       assertThat(client.call("DEL", Many.names("k", 200))).isEqualTo(":200");
+
+      // more than the heap, in many parts that each fit
+      assertThat(forKeys(20_000, "SET", new Filled(10_000))).containsExactly("+OK");
+      assertThat(client.call("EXISTS", Many.names("k", 20_000))).isEqualTo(":20000");
+      assertThat(client.call("MGET", Many.names("k", 20_000)))
+          .containsPattern("at most 64 MB of values|has no room");
+      assertThat(client.call("MGET", Many.names("k", 2000))).isEqualTo("*2000");
+      for (ExtremeClient each : clients) {
+        each.close();
+      }
+      cluster.nodes().forEach(MemoryLimitsTest::awaitNoCharge);
     }
   }
 }

@@ -207,6 +207,11 @@ public final class DiskStore implements Store {
   }
 
   @Override
+  public boolean holdRead(long bytes) {
+    return parts.lookup.holdRead(bytes);
+  }
+
+  @Override
   public long pauseMillis(Key key) {
     GrowthThrottle throttle = parts.throttle;
     return throttle.isActive() ? throttle.pauseMillis(parts.databases.physical(key)) : 0;

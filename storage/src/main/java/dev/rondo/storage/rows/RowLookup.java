@@ -253,6 +253,11 @@ public final class RowLookup {
     largeReads = pool;
   }
 
+  /** See {@link dev.rondo.storage.store.Store#holdRead}. */
+  public boolean holdRead(long bytes) {
+    return largeReads.test(bytes);
+  }
+
   /**
    * Returns what is still known of a row that may be unreadable: its version, its place in the
    * expiry index, and its tree or body. With that, replacing the row leaves no orphans.

@@ -45,6 +45,11 @@ public interface Store extends MerkleStore, AutoCloseable {
    */
   default void chargeLargeReads(LongPredicate pool) {}
 
+  /** Reserves that memory for values that a request keeps, or releases it, as the pool does. */
+  default boolean holdRead(long bytes) {
+    return true;
+  }
+
   /**
    * Reads a row as it is stored, also an expired entry or a tombstone.
    *

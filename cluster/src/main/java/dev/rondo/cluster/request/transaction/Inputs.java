@@ -15,9 +15,11 @@ import dev.rondo.cluster.request.transaction.LeaseholderRequest.LockMode;
 import dev.rondo.cluster.request.transaction.LeaseholderRequest.LockOwner;
 import dev.rondo.storage.Completion;
 import dev.rondo.storage.Done;
+import dev.rondo.storage.StoreException;
 import dev.rondo.storage.entry.Elements;
 import dev.rondo.storage.entry.Entry;
 import dev.rondo.storage.entry.MapElements;
+import dev.rondo.storage.entry.TreeElements;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Store;
 import dev.rondo.storage.store.StoreTransaction.Held;
@@ -50,6 +52,9 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
    *     ownership of them
    */
   record Way(boolean locks, boolean asWriter, boolean keepsRows) {}
+
+  /** The rows of most transactions are smaller, and need not be charged. */
+  private static final long UNCHARGED_BYTES = 256 << 10;
 
   /** A key that was read. */
   private static final class Input {
@@ -101,6 +106,14 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
 
   @GuardedBy("this")
   private boolean isClosed;
+
+  /** The memory of the rows, without trees. */
+  @GuardedBy("this")
+  private long rowBytes;
+
+  /** What the node's clients are charged for the rows, until {@link #close}. */
+  @GuardedBy("this")
+  private long chargedBytes;
 
   /**
    * The first failure of the attempt. It is stored because EXEC and {@code redis.pcall} swallow
@@ -168,7 +181,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
    * write or validation will confirm the version.
    */
   private void fetchOwn(List<Key> one, Completion<Done> done) {
-    Completion<Rows> found = Completions.attempt(done, own -> add(one, own));
+    Completion<Rows> found = Completions.attempt(done, own -> add(one, true, own));
     local.storedUnconfirmed(
         one.getFirst(),
         true,
@@ -210,7 +223,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
               leaseholder,
               read,
               mayHedge(keys),
-              Completions.attempt(ended, found -> add(some, found)));
+              Completions.attempt(ended, found -> add(some, needsElements, found)));
         },
         done);
   }
@@ -300,9 +313,10 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
 
   /**
    * Adds rows that were read. A key that is read again must have the same version, unless it was
-   * read without a lease, where weak writes are expected.
+   * read without a lease, where weak writes are expected. Each answer has a bounded size, but a
+   * transaction with many keys gets many of them.
    */
-  private synchronized Done add(List<Key> keys, Rows found) {
+  private synchronized Done add(List<Key> keys, boolean needsElements, Rows found) {
     boolean isSame = true;
     moments += found.isSnapshot() ? 1 : 2;
     areOld = areOld && isOlderThanAttempt.test(found.ageNanos());
@@ -323,8 +337,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
         firstEndMillis = Math.min(firstEndMillis, entry.firstEndMillis());
       }
       Input input = earlier == null ? read : earlier;
-      Held unused = isClosed ? row : input.row;
-      input.row = isClosed ? null : row;
+      Held unused = isClosed ? row : replaceRow(input, needsElements ? row : ifRoom(row));
       if (unused != null) {
         unused.close();
       }
@@ -332,7 +345,48 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
     if (!isSame) {
       throw new ConflictException(null);
     }
+    charge();
     return Done.DONE;
+  }
+
+  /**
+   * Keeps only the version of a row beyond the first megabytes. Work that needs more asks again.
+   */
+  @GuardedBy("this")
+  private Held ifRoom(Held row) {
+    Entry entry = row.entry();
+    return entry == null || bytesOf(row) == 0 || rowBytes <= MapElements.MAX_PRELOADED_BYTES
+        ? row
+        : Held.of(entry.unloaded());
+  }
+
+  /** Returns the earlier row. */
+  @GuardedBy("this")
+  private @Nullable Held replaceRow(Input input, @Nullable Held row) {
+    Held earlier = input.row;
+    input.row = row;
+    rowBytes += bytesOf(row) - bytesOf(earlier);
+    return earlier;
+  }
+
+  private static long bytesOf(@Nullable Held row) {
+    Entry entry = row == null ? null : row.entry();
+    return entry == null || !entry.isLoaded() || entry.elements() instanceof TreeElements
+        ? 0
+        : entry.elements().memoryBytes();
+  }
+
+  @GuardedBy("this")
+  private void charge() {
+    if (!isClosed && rowBytes - chargedBytes > UNCHARGED_BYTES) {
+      if (inputs.size() > 1) {
+        MapElements.requireFitsTransaction(rowBytes);
+      }
+      if (!local.store().holdRead(rowBytes - chargedBytes)) {
+        throw StoreException.overloaded("node-memory has no room to read the values");
+      }
+      chargedBytes = rowBytes;
+    }
   }
 
   @Override
@@ -369,8 +423,7 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
     if (way.keepsRows()) {
       return Held.of(row.entry());
     }
-    input.row = null;
-    return row;
+    return replaceRow(input, null);
   }
 
   /**
@@ -503,6 +556,10 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   @Override
   public synchronized void close() {
     isClosed = true;
+    if (chargedBytes > 0) {
+      boolean _ = local.store().holdRead(-chargedBytes);
+      chargedBytes = 0;
+    }
     for (Input input : inputs.values()) {
       if (input.row != null) {
         input.row.close();

@@ -185,7 +185,10 @@ public final class WorkCharge implements WorkMemory {
             new RequestCost(memory(), isInCluster()).of(call.command(), call.session().database()));
     long earlierBytes =
         call.keyspace() instanceof EnclosingTransaction multi ? multi.heldBytes() : 0;
-    return CommandException.limit(memory().refusalOfRequest(requestBytes + earlierBytes + bytes));
+    // in a cluster, the rows that the result was made from are charged, too
+    long rowBytes = isInCluster() ? resultBytes : 0;
+    return CommandException.limit(
+        memory().refusalOfRequest(requestBytes + earlierBytes + rowBytes + bytes));
   }
 
   /** What the result of the last run holds until its reply is written. */
