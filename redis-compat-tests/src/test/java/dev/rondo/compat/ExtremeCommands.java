@@ -30,6 +30,9 @@ final class ExtremeCommands {
   /** The beginning of the names of these values, which are about as long as the earlier ones. */
   private final String prefix;
 
+  /** The name of the last single command. */
+  private volatile Object command = "";
+
   /** A kind of load; it may leave state in its connection. */
   enum Kind {
     VALUE,
@@ -76,12 +79,13 @@ final class ExtremeCommands {
   }
 
   private void call(Object... words) throws IOException {
+    command = words[0];
     replies.accept(client.call(words));
   }
 
   @Override
   public String toString() {
-    return count + " x " + value.bytes() + " bytes, " + prefix;
+    return command + " " + count + " x " + value.bytes() + " bytes, " + prefix;
   }
 
   void run(Kind kind) throws IOException {

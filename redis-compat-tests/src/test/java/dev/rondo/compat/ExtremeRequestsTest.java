@@ -54,7 +54,7 @@ class ExtremeRequestsTest {
   private final Map<String, Integer> errors = new ConcurrentSkipListMap<>();
 
   /** What each client sends at the moment. */
-  private final Map<Integer, String> running = new ConcurrentSkipListMap<>();
+  private final Map<Integer, List<Object>> running = new ConcurrentSkipListMap<>();
 
   private final AtomicLong replies = new AtomicLong();
 
@@ -140,7 +140,7 @@ class ExtremeRequestsTest {
         }
         open.add(new ExtremeClient(nodes.get(random.nextInt(nodes.size())).address()));
         ExtremeCommands commands = new ExtremeCommands(random.split(), open.getLast(), this::count);
-        running.put(number, kind + " " + commands);
+        running.put(number, List.of(kind, commands));
         commands.run(kind);
       } catch (SocketTimeoutException e) {
         throw new AssertionError("no reply to " + running.get(number), e);

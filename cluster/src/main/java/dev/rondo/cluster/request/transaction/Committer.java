@@ -33,6 +33,11 @@ final class Committer {
   private static final long MAX_RECORD_BYTES =
       Math.min(256L << 20, MapElements.MAX_COPIED_BYTES / 2);
 
+  // A commit holds its changes up to seven times: also in its record, in two forms of the
+  // transaction table's row, and in messages. These are the copies that no other charge covers.
+  private static final long COPIES = 2;
+  private static final long SCRIPT_COPIES = 4;
+
   // Work above these limits is answered only after its effects are applied. Its memory then stays
   // counted, and the client's next command does not wait long at its write intents.
   private static final long MAX_PENDING_BYTES = 64 << 10;
@@ -139,7 +144,13 @@ final class Committer {
     Level level = levelOf(result, used);
     CommitMode.Leases leases = leasesOf(result, used, level);
 
-    boolean fitsRecord = UsedKey.bytesOf(used) <= MAX_RECORD_BYTES;
+    long bytes = UsedKey.bytesOf(used);
+    boolean fitsRecord = bytes <= MAX_RECORD_BYTES;
+    long copies = result.spec().isScript() ? SCRIPT_COPIES : COPIES;
+    if (fitsRecord && !result.inputs().tryHold(copies * bytes)) {
+      done.failure(StoreException.overloaded("node-memory has no room to commit the changes"));
+      return;
+    }
     CommitMode.Spread spread = spreadOf(used);
     if (spread == CommitMode.Spread.ONE_KEY
         && !fence.equals(Fence.NONE)

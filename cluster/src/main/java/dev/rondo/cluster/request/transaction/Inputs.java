@@ -111,7 +111,11 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
   @GuardedBy("this")
   private long rowBytes;
 
-  /** What the node's clients are charged for the rows, until {@link #close}. */
+  /** The highest {@link #rowBytes} that was charged. */
+  @GuardedBy("this")
+  private long chargedRowBytes;
+
+  /** What the node's clients are charged for the attempt, until {@link #close}. */
   @GuardedBy("this")
   private long chargedBytes;
 
@@ -378,15 +382,25 @@ final class Inputs implements ScratchView.Source, AutoCloseable {
 
   @GuardedBy("this")
   private void charge() {
-    if (!isClosed && rowBytes - chargedBytes > UNCHARGED_BYTES) {
+    if (!isClosed && rowBytes - chargedRowBytes > UNCHARGED_BYTES) {
       if (inputs.size() > 1) {
         MapElements.requireFitsTransaction(rowBytes);
       }
-      if (!local.store().holdRead(rowBytes - chargedBytes)) {
+      if (!tryHold(rowBytes - chargedRowBytes)) {
         throw StoreException.overloaded("node-memory has no room to read the values");
       }
-      chargedBytes = rowBytes;
+      chargedRowBytes = rowBytes;
     }
+  }
+
+  /** Charges memory of the attempt until {@link #close}, unless there is no room. */
+  synchronized boolean tryHold(long bytes) {
+    if (isClosed || bytes <= UNCHARGED_BYTES) {
+      return true;
+    }
+    boolean hasRoom = local.store().holdRead(bytes);
+    chargedBytes += hasRoom ? bytes : 0;
+    return hasRoom;
   }
 
   @Override
