@@ -35,7 +35,7 @@ final class RandomMembers {
     if (call.argumentCount() == 2) {
       call.update(
           call.key(1),
-          (current, _) -> take(current, -1, seed),
+          (current, _) -> take(current, 1, seed),
           (taken, out) -> {
             if (taken.isEmpty()) {
               out.nil();
@@ -92,7 +92,7 @@ final class RandomMembers {
         });
   }
 
-  /** The members are read when they are used. A count of -1 is the cheapest way to draw one. */
+  /** The members are read when they are used. */
   private static List<byte[]> draw(@Nullable MapElements members, long count, long seed) {
     if (members == null) {
       return List.of();
