@@ -104,29 +104,26 @@ public final class MigrateCommand {
 
     /** Sends keys, then resends those that changed meanwhile. */
     void round(List<Key> keys, boolean replace, int number) {
+      Transaction<Dumped> work = view -> dump(view, keys, replace);
       call.keyspace()
           .transact(
               keys,
               call.consistency(),
-              Transaction.of(
-                  Transaction.Kind.READS,
-                  call.workCharge()
-                      .charging(
-                          (Transaction<Dumped>)
-                              view -> {
-                                Map<Key, List<byte[]>> commands = new LinkedHashMap<>();
-                                Map<Key, WatchedKeys.Version> versions = new LinkedHashMap<>();
-                                for (Key key : keys) {
-                                  Entry entry = view.read(key);
-                                  if (entry != null) {
-                                    commands.put(
-                                        key, restore(key, entry, view.nowMillis(), replace));
-                                    versions.put(key, WatchedKeys.Version.of(entry));
-                                  }
-                                }
-                                return new Dumped(commands, WatchedKeys.of(versions));
-                              })),
+              Transaction.of(Transaction.Kind.READS, call.workCharge().charging(work)),
               then(dumped -> send(dumped, number)));
+    }
+
+    private Dumped dump(Transaction.View view, List<Key> keys, boolean replace) {
+      Map<Key, List<byte[]>> commands = new LinkedHashMap<>();
+      Map<Key, WatchedKeys.Version> versions = new LinkedHashMap<>();
+      for (Key key : keys) {
+        Entry entry = view.read(key);
+        if (entry != null) {
+          commands.put(key, restore(key, entry, view.nowMillis(), replace));
+          versions.put(key, WatchedKeys.Version.of(entry));
+        }
+      }
+      return new Dumped(commands, WatchedKeys.of(versions));
     }
 
     private List<byte[]> restore(Key key, Entry entry, long nowMillis, boolean replace) {
