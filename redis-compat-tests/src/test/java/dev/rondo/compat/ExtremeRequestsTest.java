@@ -97,17 +97,21 @@ class ExtremeRequestsTest {
         SplittableRandom own = random.split();
         clients.add(threads.submit(() -> send(number, own, nodes, endNanos)));
       }
-      for (Future<?> client : clients) {
-        client.get();
+      try {
+        for (Future<?> client : clients) {
+          client.get();
+        }
+      } finally {
+        System.out.printf("%,d replies; %s%n", replies.get(), light);
       }
       for (RondoProcess node : nodes) {
         assertThat(node.isAlive())
             .as("%s during %s: %s", node, running, node.outputTail(3000))
             .isTrue();
       }
-      System.out.printf("%,d replies; %s%n", replies.get(), light);
+      nodes.forEach(
+          node -> System.out.printf("%s took %d MB%n", node, node.peakResidentBytes() >> 20));
       for (RondoProcess node : nodes) {
-        System.out.printf("%s took %d MB%n", node, node.peakResidentBytes() >> 20);
         assertThat(node.peakResidentBytes()).as("VmHWM").isLessThan(NODE_BYTES);
         MemoryLimitsTest.awaitNoCharge(node);
       }

@@ -10,6 +10,9 @@ import java.util.List;
 
 /** Splits a blocking pop on keys of several slots into commands on keys of one slot each. */
 final class BlockingParts {
+  /** Each part takes a round trip, so the last one has all further keys, as one transaction. */
+  private static final int MAX_PARTS = 16;
+
   private BlockingParts() {}
 
   /**
@@ -30,7 +33,7 @@ final class BlockingParts {
         return List.of(command);
       }
       int next = Slots.of(arguments[use.position()]);
-      if (next != slot) {
+      if (next != slot && runs.size() < MAX_PARTS) {
         runs.add(new ArrayList<>(1));
         slot = next;
       }

@@ -33,11 +33,12 @@ class BlockingPartsTest {
         .containsExactly("BLMPOP 5 2 {a}1 {a}2 LEFT COUNT 2", "BLMPOP 5 1 b LEFT COUNT 2");
   }
 
-  /** With a pass over all keys for each part, this would take an hour. */
   @Test
-  void manyKeysAreSplitInOnePass() {
+  void theSixteenthPartHasAllFurtherKeys() {
     String keys = IntStream.range(0, 150_000).mapToObj(_ -> "a b").collect(Collectors.joining(" "));
 
-    assertThat(partsOf("BLPOP " + keys + " 0")).hasSize(300_000).endsWith("BLPOP b 0");
+    assertThat(partsOf("BLPOP " + keys + " 0"))
+        .hasSize(16)
+        .endsWith("BLPOP a 0", "BLPOP " + keys.substring(30) + " 0");
   }
 }
