@@ -158,6 +158,8 @@ public final class TableWriter implements AutoCloseable {
    */
   public void tick() {
     if (!failing && backpressure.hasParked() && isBehind()) {
+      // a change takes its memory after it is appended, so the last commit may not have seen it
+      schedule(0);
       overdraftSteps.updateAndGet(steps -> Math.min(steps + 1, OVERDRAFT_STEPS));
       backpressure.release();
     }

@@ -4,8 +4,11 @@ import static dev.rondo.storage.Patience.await;
 import static dev.rondo.storage.engine.TestStore.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.storage.change.BatchOperation;
+import dev.rondo.storage.change.RowChange;
 import dev.rondo.storage.commit.ControlledSink;
 import dev.rondo.storage.entry.Entry;
+import dev.rondo.storage.entry.StoredRow;
 import dev.rondo.storage.key.Key;
 import dev.rondo.storage.store.Mutation;
 import dev.rondo.storage.table.Family;
@@ -15,9 +18,11 @@ import dev.rondo.storage.writebehind.TableLimits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -192,6 +197,28 @@ class LogAndTableTest {
       gate.countDown();
     }
     writing.join();
+  }
+
+  /** Another thread may commit a transaction's changes before they have filled the memory. */
+  @Test
+  void writersContinueWhenTheMemoryFillsAfterTheLastCommit() {
+    StoreParts parts = store.store.parts();
+    Entry entry = store.next(null, new byte[100], Entry.NO_EXPIRY);
+    List<RowChange> changes =
+        IntStream.range(0, 60_000)
+            .mapToObj(i -> parts.databases.physical(key("k" + i)))
+            .map(physical -> RowChange.put(physical, StoredRow.ABSENT, entry, parts.pages))
+            .toList();
+    store.betweenTicks(() -> {
+      parts.open.append(List.<BatchOperation>copyOf(changes));
+      store.commit();
+      changes.forEach(parts.memory.changes()::apply);
+      assertThat(parts.backpressure.isFull()).isTrue();
+    });
+
+    CompletableFuture<Void> _ = CompletableFuture.runAsync(() -> store.set("later", "v"));
+
+    await().until(() -> store.get("later") != null);
   }
 
   @ParameterizedTest
