@@ -91,6 +91,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
     this.mover = new ConnectionMover(this, affinity, replies, sender);
     this.output = new ConnectionOutput(this, context, channel, replies, sender, flow);
     this.input = new ConnectionInput(this, context, channel, received, replies, flow, output);
+    context.sessions().add(session); // last, because other threads then use this connection
   }
 
   Session session() {

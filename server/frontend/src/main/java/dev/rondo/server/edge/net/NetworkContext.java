@@ -59,9 +59,7 @@ public record NetworkContext(
   }
 
   Session newSession(ClientConnection connection) {
-    Session session = new Session(sessions.nextId(), connection, clock.millis(), defaultAccount);
-    sessions.add(session);
-    return session;
+    return new Session(sessions.nextId(), connection, clock.millis(), defaultAccount);
   }
 
   /** To be called when too much waits for clients. */

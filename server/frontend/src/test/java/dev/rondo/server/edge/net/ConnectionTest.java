@@ -4,6 +4,8 @@ import static dev.rondo.server.edge.net.NetFixture.bulk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.server.session.Session.ReplyMode;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +21,24 @@ final class ConnectionTest {
   @AfterEach
   void close() {
     net.close();
+  }
+
+  /** The eviction of clients, for example, asks all connections from any thread. */
+  @Test
+  void aConnectionIsListedOnlyWhenItIsComplete() {
+    List<Integer> listedMeanwhile = new ArrayList<>();
+    NetFixture.Client _ =
+        net.connect(
+            new EmbeddedChannel() {
+              @Override
+              public ByteBufAllocator alloc() {
+                listedMeanwhile.add(net.sessions.all().size());
+                return super.alloc();
+              }
+            });
+
+    assertThat(listedMeanwhile).startsWith(0);
+    assertThat(net.sessions.all()).hasSize(1);
   }
 
   @Test
