@@ -90,7 +90,7 @@ final class BlockingCall {
 
   /**
    * Makes one attempt, on the client's event loop. If the keys of a pop have no common coordinator,
-   * their slots are tried in turn, each on its coordinator, so no two clients take the same
+   * its {@link BlockingParts} are tried in turn, each atomically, so no two clients take the same
    * element. Permissions are checked again, because the user may have lost one while the client
    * waited.
    */

@@ -8,9 +8,12 @@ import dev.rondo.storage.key.Slots;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Splits a blocking pop on keys of several slots into commands on keys of one slot each. */
+/** Splits a blocking pop on keys of several slots into a few commands, which are tried in turn. */
 final class BlockingParts {
-  /** Each part takes a round trip, so the last one has all further keys, as one transaction. */
+  /**
+   * A part has the keys of one slot, and takes a round trip. So the last of these has all further
+   * keys, and runs as one transaction.
+   */
   private static final int MAX_PARTS = 16;
 
   private BlockingParts() {}
