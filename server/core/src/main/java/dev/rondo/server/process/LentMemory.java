@@ -65,7 +65,9 @@ public final class LentMemory {
     quietTicks = more > 0 ? 0 : quietTicks + 1;
     if (isSeries && bytes > 0) {
       bytes /= 2;
-      LOG.info("the heap was full, so rows get {} MB less of it for a while", bytes >> 20);
+      if (bytes >> 20 > 0) {
+        LOG.info("the heap was full, so rows get {} MB less of it for a while", bytes >> 20);
+      }
     } else {
       bytes = Math.min(maxBytes, bytes + maxBytes / RECOVERY_TICKS + 1);
     }

@@ -74,6 +74,9 @@ public record NodeAddresses(
     Setting<Integer> mapped =
         plainPort == 0 ? ClusterSettings.ANNOUNCE_TLS_PORT : ClusterSettings.ANNOUNCE_PORT;
     List<String> local = loopbackOfSeeds(config);
+    if (!local.isEmpty() && admitsOnlyLoopback(config)) {
+      announced = local.getFirst();
+    }
     return new NodeAddresses(
         local.isEmpty() ? ofBus(bound, announced) : BindAddress.parse(local),
         busPort,
@@ -105,6 +108,12 @@ public record NodeAddresses(
             .distinct()
             .toList()
         : List.of();
+  }
+
+  /** Without a secret, a node can have no password, so its protected mode stays in force. */
+  private static boolean admitsOnlyLoopback(Config config) {
+    return config.get(NetworkSettings.PROTECTED_MODE)
+        && config.get(ClusterSettings.SECRET).isEmpty();
   }
 
   /** Whether only programs on this machine reach the bus. */

@@ -34,6 +34,7 @@ import picocli.CommandLine.Spec;
 final class KeyCommand implements Callable<Integer> {
   private static final String ADDRESS = "address";
   private static final String STATE = "state";
+  private static final String REASON = "reason";
   private static final String VERSION = "version";
   private static final List<String> TIMES = List.of("created", "changed", "expires");
   private static final List<String> COLUMNS =
@@ -81,6 +82,9 @@ final class KeyCommand implements Callable<Integer> {
       out.println();
       TextTable.of(COLUMNS, replicas.stream().map(KeyCommand::readable).toList())
           .forEach(out::println);
+      replicas.stream()
+          .filter(replica -> replica.containsKey(REASON))
+          .forEach(replica -> out.println(replica.get(REASON)));
     }
     return 0;
   }
@@ -99,7 +103,7 @@ final class KeyCommand implements Callable<Integer> {
       }
     } catch (IOException e) {
       row.put(STATE, SILENT);
-      row.put("reason", String.valueOf(e.getMessage()));
+      row.put(REASON, String.valueOf(e.getMessage()));
     }
     return row;
   }

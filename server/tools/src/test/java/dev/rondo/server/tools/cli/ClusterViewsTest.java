@@ -320,7 +320,8 @@ class ClusterViewsTest {
                 .formatted(server.getLocalPort()),
             "2023-11-14T22:13:20Z",
             "D([1,2])",
-            "no answer");
+            "no answer",
+            "Connection refused");
     answers.put("ENTRY k", "*-1\r\n");
     run("key", "k");
     assertThat(out.toString()).contains(": there is no such key, but");
