@@ -6,7 +6,7 @@
 
   <groupId>dev.rondo</groupId>
   <artifactId>rondo</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
 
   <name>Rondo</name>

@@ -1,6 +1,6 @@
 # The Debian package in an image. After scripts/package:
 #
-#   docker build -f deploy/Dockerfile -t rondo:0.4.0 target
+#   docker build -f deploy/Dockerfile -t rondo:0.5.0 target
 #
 # Settings are variables: RONDO_NODE_MEMORY is node-memory. Options replace the whole command, so
 # begin them with "server --dir /var/lib/rondo". A node refuses to start empty beside its data.

@@ -9,7 +9,7 @@
 name: rondo
 
 x-node: &node
-  image: rondo:0.4.0
+  image: rondo:0.5.0
   pull_policy: never
   environment:
     RONDO_SEEDS: node1:6379,node2:6379,node3:6379
@@ -32,7 +32,7 @@ services:
   # Creates the cluster's secret once. It also builds the image for all: builds of one tag at the
   # same time collide.
   secret:
-    image: rondo:0.4.0
+    image: rondo:0.5.0
     pull_policy: never
     build:
       context: ../target

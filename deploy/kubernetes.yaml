@@ -102,7 +102,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: rondo
-          image: rondo:0.4.0
+          image: rondo:0.5.0
           env:
             - name: RONDO_NODE_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
@@ -168,4 +168,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 50Gi}
-# Written by "scripts/dev/chart generate" from deploy/chart: 4f4cfebd22bf01d8
+# Written by "scripts/dev/chart generate" from deploy/chart: ce87b984bd68f24c

@@ -1,7 +1,7 @@
 # All objects are named after the release. deploy/README.md explains the choices.
 
 # Built from deploy/Dockerfile.
-image: rondo:0.4.0
+image: rondo:0.5.0
 imagePullSecrets: []
 
 # If it is lowered, the last nodes move their data to the others before their pods end.

@@ -5,7 +5,7 @@
 # there is no password.
 services:
   rondo:
-    image: rondo:0.4.0
+    image: rondo:0.5.0
     pull_policy: never
     labels:
       org.springframework.boot.service-connection: redis

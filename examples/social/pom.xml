@@ -14,7 +14,7 @@
 
   <groupId>dev.rondo.examples</groupId>
   <artifactId>social</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <name>Rondo :: examples :: social</name>
   <description>A small social network that keeps all its data in Rondo.</description>
 

@@ -6,7 +6,7 @@
 #          java       the path of the java command (scripts/lib/java.sh sets it)
 
 # shellcheck disable=SC2154  # root and java are the sourcing script's
-example_jar="$root/examples/social/target/social-0.4.0.jar"
+example_jar="$root/examples/social/target/social-0.5.0.jar"
 
 # The example takes the starter and the extension from the local repository. That build also replaces the
 # server's jars, so it must precede the start of any node.

@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.rondo</groupId>
     <artifactId>rondo-server-parent</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
   </parent>
 
   <artifactId>rondo-core</artifactId>

@@ -26,12 +26,12 @@
     <dependency>
       <groupId>dev.rondo</groupId>
       <artifactId>rondo-spring-boot-starter</artifactId>
-      <version>0.4.0</version>
+      <version>0.5.0</version>
     </dependency>
     <dependency>
       <groupId>dev.rondo</groupId>
       <artifactId>rondo-junit</artifactId>
-      <version>0.4.0</version>
+      <version>0.5.0</version>
       <scope>test</scope>
     </dependency>
 
