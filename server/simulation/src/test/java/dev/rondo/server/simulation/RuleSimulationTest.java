@@ -47,10 +47,9 @@ final class RuleSimulationTest {
     final SimMember b;
     final SimMember c;
 
-    Scene(Simulation simulation, int replicas) {
+    Scene(Simulation simulation, FaultInjector.Shape shape) {
       this.simulation = simulation;
-      this.injector =
-          new FaultInjector(simulation, FaultInjector.Shape.of(replicas, replicas, QUORUM));
+      this.injector = new FaultInjector(simulation, shape);
       this.network = injector.cluster.network;
       this.name = injector.tags(1).getFirst();
       this.key = new Key(0, SimCommand.bytes(name));
@@ -127,7 +126,11 @@ final class RuleSimulationTest {
   }
 
   private static void play(int replicas, Consumer<Scene> events) {
-    Seeds.run(Seeds.count(2), simulation -> events.accept(new Scene(simulation, replicas)));
+    play(FaultInjector.Shape.of(replicas, replicas, QUORUM), events);
+  }
+
+  private static void play(FaultInjector.Shape shape, Consumer<Scene> events) {
+    Seeds.run(Seeds.count(2), simulation -> events.accept(new Scene(simulation, shape)));
   }
 
   /** A reaches C again while its write is open, and never learns of B. */
@@ -261,11 +264,14 @@ final class RuleSimulationTest {
         });
   }
 
-  /** As a weak write, B's would merge with A's, which would then seem to have run before it. */
+  /**
+   * As a weak write, B's would merge with A's, which would then seem to have run before it. Only
+   * {@code sloppy-quorum yes} allows a weak write at QUORUM at all.
+   */
   @Test
   void writeWithAMajorityWaitsForTheLease() {
     play(
-        3,
+        FaultInjector.Shape.of(3, 3, QUORUM).sloppy(),
         s -> {
           s.reply(s.a, "RPUSH K first");
           s.pass(100);
