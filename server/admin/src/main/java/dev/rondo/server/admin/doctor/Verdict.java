@@ -148,7 +148,7 @@ public record Verdict(
     if (layout.nodes().size() == 1) {
       return Check.NO_SPARE_REPLICA.found(
           "There is only one node.",
-          "Run a cluster of three nodes, each with:",
+          "Run a cluster of three nodes. Give all the same cluster-secret, and start each with:",
           "rondo server --seeds HOST1:6379,HOST2:6379,HOST3:6379");
     }
     String text = "The quorum of %s has no replica to spare.".formatted(count(slots, "slot"));
