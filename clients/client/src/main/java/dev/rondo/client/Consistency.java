@@ -47,7 +47,7 @@ public final class Consistency {
     this.name = name;
   }
 
-  /** Returns the level that requires so many replicas. */
+  /** Returns the level that requires a number of replicas. */
   public static Consistency ofReplicas(int replicas) {
     if (replicas < 1) {
       throw new IllegalArgumentException("a level needs at least one replica");

@@ -19,7 +19,7 @@ final class LettuceConnection<K, V> extends StatefulRedisConnectionImpl<K, V> {
   @SuppressWarnings("ThreadLocalUsage") // the order matters only within one connection
   private final ThreadLocal<Sequence> sequences = ThreadLocal.withInitial(Sequence::new);
 
-  /** Its lock orders a retry and the next command of the thread. */
+  /** A sequence's lock orders a retry and the next command of its thread. */
   static final class Sequence {
     @GuardedBy("this")
     private long last;

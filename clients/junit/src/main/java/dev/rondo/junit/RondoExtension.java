@@ -79,7 +79,7 @@ public final class RondoExtension
     return cluster(3);
   }
 
-  /** Returns an extension with so many nodes. */
+  /** Returns an extension that starts {@code size} nodes. */
   public static RondoExtension cluster(int size) {
     if (size < 1) {
       throw new IllegalArgumentException("a cluster needs a node");

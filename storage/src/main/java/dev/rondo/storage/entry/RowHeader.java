@@ -22,7 +22,7 @@ final class RowHeader {
   /** The form of {@link #STORED_TREE} in format 1. */
   static final int OLD_TREE = 2;
 
-  /** Also has the time of creation and the size. */
+  /** Has the contents, the time of creation and the size. */
   static final int STORED = 3;
 
   /** Refers to a tree, see {@link TreeElements}. */

@@ -305,7 +305,7 @@ public final class FlushMember {
     drain.tick();
   }
 
-  /** Also begins to apply the flushes that the other member has, and this node lacks. */
+  /** Compares with another member's flushes, and begins to apply those that this node lacks. */
   private boolean agreesWith(FlushState other) {
     Map<Integer, Long> missed = new TreeMap<>();
     boolean isAhead = false;
