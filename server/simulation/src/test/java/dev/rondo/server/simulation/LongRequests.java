@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -44,18 +43,31 @@ final class LongRequests {
     }
   }
 
-  /** The reply to a forwarded command may come with its record, alone, or in both ways. */
   void received(Message message) {
     switch (message) {
-      case WriteMessages.Batch batch when !awaited.isEmpty() ->
-          BatchCodec.decode(batch).stream()
-              .map(BatchCodec.Item::reply)
-              .filter(Objects::nonNull)
-              .forEach(carried -> endCommand(carried.batchId(), carried.index()));
       case ForwardMessages.ForwardBatchReply some ->
           some.replies().forEach(each -> endCommand(some.id(), each.id()));
       case Message.Reply reply -> end(reply.id(), reply.parts());
       default -> {}
+    }
+  }
+
+  /**
+   * Notes this node's reply to a request. A record may carry the reply to a forwarded command,
+   * which counts only if this node stores that record.
+   */
+  void replied(Message request, Message.Reply reply) {
+    if (!awaited.isEmpty()
+        && request instanceof WriteMessages.Batch batch
+        && reply instanceof WriteMessages.BatchReply confirmation) {
+      List<BatchCodec.Item> items = BatchCodec.decode(batch);
+      Message.Status[] statuses = BatchCodec.decode(confirmation, items.size());
+      for (int i = 0; i < statuses.length; i++) {
+        var carried = items.get(i).reply();
+        if (carried != null && statuses[i] == Message.Status.OK) {
+          endCommand(carried.batchId(), carried.index());
+        }
+      }
     }
   }
 

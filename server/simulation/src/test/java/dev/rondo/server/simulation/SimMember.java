@@ -649,7 +649,13 @@ final class SimMember implements Inbox {
     }
     node()
         .inbox()
-        .receive(from, message, reply -> reply(reply.needsCommit(), () -> replyTo.send(reply)));
+        .receive(
+            from,
+            message,
+            reply -> {
+              longRequests.replied(message, reply);
+              reply(reply.needsCommit(), () -> replyTo.send(reply));
+            });
   }
 
   @Override
