@@ -2,6 +2,7 @@ package dev.rondo.cluster.data.replication;
 
 import dev.rondo.cluster.ClusterException;
 import dev.rondo.cluster.async.Completions;
+import dev.rondo.cluster.data.replica.InDoubtException;
 import dev.rondo.cluster.network.peer.Requests;
 import dev.rondo.cluster.network.transport.Message.Status;
 import dev.rondo.storage.Completion;
@@ -17,14 +18,22 @@ public enum ReplicaAck {
    */
   SUPERSEDED,
 
-  /** The connection broke before the reply. */
-  BROKEN,
+  /**
+   * Another attempt may succeed: the connection broke before the reply, or the rows to send were
+   * still in doubt.
+   */
+  INTERRUPTED,
 
   FAILED;
 
   /** Returns the result of a request that ended without a reply. */
   static ReplicaAck of(Requests.Failure failure) {
-    return failure == Requests.Failure.BROKEN ? BROKEN : FAILED;
+    return failure == Requests.Failure.BROKEN ? INTERRUPTED : FAILED;
+  }
+
+  /** Returns the result of a write whose rows this node could not read for sending. */
+  static ReplicaAck ofUnread(Throwable cause) {
+    return cause instanceof InDoubtException doubt && !doubt.isAbandoned() ? INTERRUPTED : FAILED;
   }
 
   /** Returns the result that corresponds to the status in a replica's reply. */

@@ -402,7 +402,7 @@ public final class ReplicaClient {
         found ->
             found.ifPresentOrElse(
                 row -> send(to, key, row, () -> writeWhole(to, key, result), result), withoutRow),
-        _ -> result.accept(ReplicaAck.FAILED));
+        cause -> result.accept(ReplicaAck.ofUnread(cause)));
   }
 
   void send(Destination to, Key key, byte[] row, Runnable needsEntry, Consumer<ReplicaAck> result) {

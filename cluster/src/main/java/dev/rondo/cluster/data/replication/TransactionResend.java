@@ -39,7 +39,7 @@ final class TransactionResend {
         changes.rows(),
         1,
         (row, done) -> prepare(row, Completions.map(done, this::add)),
-        Completions.of(_ -> send(), _ -> result.accept(ReplicaAck.FAILED)));
+        Completions.of(_ -> send(), cause -> result.accept(ReplicaAck.ofUnread(cause))));
   }
 
   private Done add(KeyedRow prepared) {

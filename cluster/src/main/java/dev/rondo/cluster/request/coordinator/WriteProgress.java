@@ -226,7 +226,7 @@ final class WriteProgress extends StateMachine<WriteProgress.Actions> {
       // Another node holds the lease, or the replica only voted for one that did not get it. In the
       // first case a write that fails leaves no hint: the new leaseholder decides its outcome.
       case SUPERSEDED -> pause(node, Copy.REFUSING);
-      case BROKEN, FAILED -> failed(node, result);
+      case INTERRUPTED, FAILED -> failed(node, result);
     }
     decide();
   }
@@ -235,7 +235,7 @@ final class WriteProgress extends StateMachine<WriteProgress.Actions> {
     handOff(node);
     if (!state.isLive(node)) {
       awaitReturn(node);
-    } else if (!isReplica(node) || (result == ReplicaAck.BROKEN && facts.hasLease())) {
+    } else if (!isReplica(node) || (result == ReplicaAck.INTERRUPTED && facts.hasLease())) {
       // A node that is no replica may know before this node that the plan is cancelled. A
       // connection may be closed for a suspicion that has ended, or fail with its relay.
       pause(node, Copy.AWAITED);

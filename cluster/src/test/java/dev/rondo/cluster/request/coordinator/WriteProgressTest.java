@@ -85,14 +85,14 @@ final class WriteProgressTest {
 
       a broken connection is tried again under a lease
         W2 leased
-        START; BROKEN B; HINTED B; PAUSED B
-        BROKEN B: keepHint B, pause B; PAUSED B: send B 7
+        START; INTERRUPTED B; HINTED B; PAUSED B
+        INTERRUPTED B: keepHint B, pause B; PAUSED B: send B 7
         WAITING SENT SENT
 
       a replica that is not needed is not tried again
         W2 leased
-        START; BROKEN B; HINTED B; OK C; PAUSED B
-        BROKEN B: keepHint B, pause B; OK C: close true, acknowledge []; PAUSED B: delivered
+        START; INTERRUPTED B; HINTED B; OK C; PAUSED B
+        INTERRUPTED B: keepHint B, pause B; OK C: close true, acknowledge []; PAUSED B: delivered
         ACKNOWLEDGED HANDED_OFF CONFIRMED
 
       a fallback node does not count while enough replicas are live

@@ -273,6 +273,38 @@ final class RecordSimulationTest {
     });
   }
 
+  /**
+   * B lacks the second record, and so asks for the rows of the third, which wait for its
+   * confirmation. The resend of all three is given up, because the first is confirmed meanwhile.
+   */
+  @Test
+  void recordThatFollowsLateOnesSurvivesAResendThatIsGivenUp() {
+    scenes(s -> {
+      String tag = s.keyOf(s.a);
+      s.c.crash();
+      s.pass(1500);
+      assertThat(s.reply(s.a, BOTH, tag)).isEqualTo("1, 1");
+      List<Message> delayed = new ArrayList<>();
+      s.cluster.network.drop(
+          (_, _, message) -> message instanceof WriteMessages.BatchReply && delayed.add(message));
+      var _ = s.begin(s.a, BOTH.formatted(tag));
+      s.pass(20);
+      dropRecordsOf(s, s.a, s.b);
+      var _ = s.begin(s.a, BOTH.formatted(tag));
+      s.pass(20);
+      s.cluster.network.heal();
+      CompletableFuture<Answer> third = s.begin(s.a, BOTH.formatted(tag));
+      s.pass(150);
+
+      s.a.slowDisk(100);
+      s.pass(70);
+      s.a.receive(s.b.id(), delayed.getFirst(), _ -> {});
+      s.a.slowDisk(0);
+
+      assertThat(s.await(third).text()).isEqualTo("4, 4");
+    });
+  }
+
   @Test
   void restartBesideALostReplicaNeedsNoneForARecordThatTheOtherHas() {
     scenes(s -> {
