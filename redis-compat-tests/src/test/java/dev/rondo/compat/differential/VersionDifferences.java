@@ -24,8 +24,15 @@ record VersionDifferences(double redisVersion) {
   private static final String FRACTION = "-?\\d+\\.\\d+([eE]-\\d)?";
   private static final String LOWEST_INTEGER = Long.toString(Long.MIN_VALUE);
 
+  /** The error lists the eviction policies, of which older releases of Redis have fewer. */
+  private static final Rule POLICIES =
+      reworded(
+          words("CONFIG", "SET"),
+          "ERR CONFIG SET failed (possibly related to argument 'maxmemory-policy')");
+
   private static final List<Rule> BEFORE_7_4 =
       List.of(
+          POLICIES,
           rule(
               "The id + is new in Redis 7.4.",
               command -> command.name().startsWith("XREAD") && command.words().contains("+"),
@@ -75,9 +82,7 @@ record VersionDifferences(double redisVersion) {
               (redis, _) -> says(redis, "out of range")),
           reworded(names("HELLO"), "NOAUTH HELLO must be called "),
           reworded(names("XREAD", "XREADGROUP"), "ERR Unbalanced "),
-          reworded(
-              words("CONFIG", "SET"),
-              "ERR CONFIG SET failed (possibly related to argument 'maxmemory-policy')"),
+          POLICIES,
           reworded(command -> command.words().size() == 1, "ERR unknown command "));
 
   List<Rule> rules() {
