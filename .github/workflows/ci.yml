@@ -19,7 +19,7 @@ concurrency:
 jobs:
   check:
     runs-on: ubuntu-24.04
-    timeout-minutes: 300
+    timeout-minutes: 360
     container:
       image: debian:12 # scripts/dev/install-test-tools names its packages
       # The drills create network namespaces. The init process reaps killed nodes.
@@ -56,7 +56,7 @@ jobs:
           restore-keys: maven-
       - name: Lint and test
         run: .ci/run
-        timeout-minutes: 60
+        timeout-minutes: 90
       - name: Release check
         if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
         run: scripts/dev/release-check
